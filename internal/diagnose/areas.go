@@ -9,17 +9,19 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 var (
 	// unionOfAreas matches the subquery in object_problems.sql.
-	unionOfAreas = regexp.MustCompile(`\(\s*SELECT \* FROM problem_columns(\s+UNION ALL SELECT \* FROM \w+)+\s*\)`)
-	areaName     = regexp.MustCompile(`UNION ALL SELECT \* FROM (\w+)`)
+	unionOfAreas = lazyregexp.New(`\(\s*SELECT \* FROM problem_columns(\s+UNION ALL SELECT \* FROM \w+)+\s*\)`)
+	areaName     = lazyregexp.New(`UNION ALL SELECT \* FROM (\w+)`)
 
 	// An area can limit itself with these comments. Without them, it is always read.
-	appliesTo = regexp.MustCompile(`(?m)^-- applies to: ([\w., ]+)$`) // the objects that can fail its rules
-	canName   = regexp.MustCompile(`(?m)^-- culprits: ([\w., ]+)$`)   // the culprits among its keys and suspects
-	needs     = regexp.MustCompile(`(?m)^-- needs: ([\w., ]+)$`)      // the resources without which it finds nothing
+	appliesTo = lazyregexp.New(`(?m)^-- applies to: ([\w., ]+)$`) // the objects that can fail its rules
+	canName   = lazyregexp.New(`(?m)^-- culprits: ([\w., ]+)$`)   // the culprits among its keys and suspects
+	needs     = lazyregexp.New(`(?m)^-- needs: ([\w., ]+)$`)      // the resources without which it finds nothing
 )
 
 // A ruleRow is a row of an area. Its values are only passed back to SQLite, as oneRuleRow.
@@ -38,7 +40,7 @@ const estimates = "\nUNION ALL\n-- estimates:"
 func (r *reader) runRules(ctx context.Context, objects, undecided selection, culprit string) ([]problem, error) {
 	var problems []problem
 	whole := r.views.subquery("object_problems")
-	union := unionOfAreas.FindString(whole)
+	union := unionOfAreas().FindString(whole)
 	outer := strings.Replace(whole, union, oneRuleRow, 1)
 	if union == "" || strings.Contains(strings.ToUpper(outer), "UNION") { // someone has rewritten the view
 		err := r.queryFor(ctx, &problems, selectProblems+whole, objects)
@@ -71,8 +73,8 @@ func (r *reader) runRules(ctx context.Context, objects, undecided selection, cul
 
 // areas returns the name of each area that can name a culprit, or of all if that is empty.
 func (v views) areas(union, culprit string) (names []string) {
-	for _, name := range areaName.FindAllStringSubmatch(union, -1) {
-		named := listIn(v[name[1]], canName)
+	for _, name := range areaName().FindAllStringSubmatch(union, -1) {
+		named := listIn(v[name[1]], canName())
 		if culprit == "" || named == nil || slices.Contains(named, culprit) {
 			names = append(names, name[1])
 		}
@@ -137,7 +139,7 @@ func (r *reader) readAreas(ctx context.Context, names []string, objects, undecid
 func (r *reader) applicable(
 	ctx context.Context, area string, objects selection, keysByItem map[string][]string,
 ) (selection, error) {
-	for _, resource := range listIn(area, needs) {
+	for _, resource := range listIn(area, needs()) {
 		var found []string
 		err := r.query(ctx, &found, `SELECT key FROM live WHERE key > ?1 AND key < ?1 || '~' LIMIT 1`,
 			"/registry/"+resource+"/")
@@ -145,7 +147,7 @@ func (r *reader) applicable(
 			return selection{}, err
 		}
 	}
-	if items := listIn(area, appliesTo); items != nil {
+	if items := listIn(area, appliesTo()); items != nil {
 		return r.narrow(ctx, objects, items, keysByItem)
 	}
 	return objects, nil

@@ -1,9 +1,9 @@
 package diagnose
 
 import (
-	"regexp"
 	"slices"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/redact"
 )
 
@@ -12,18 +12,18 @@ const credentialWords = `(?i:pass(?:word|wd|phrase)?|pwd|_pw|credentials?|secret
 	`(?:api|access|secret|private)[_-]?key)`
 
 var (
-	credentialName = regexp.MustCompile(credentialWords + `$`)
-	urlPassword    = regexp.MustCompile(`(://[^\s:/@"]*:)[^\s/"]+@`)
-	assignment     = regexp.MustCompile(`(` + credentialWords + `=)[^\s&;"]+`)
+	credentialName = lazyregexp.New(credentialWords + `$`)
+	urlPassword    = lazyregexp.New(`(://[^\s:/@"]*:)[^\s/"]+@`)
+	assignment     = lazyregexp.New(`(` + credentialWords + `=)[^\s&;"]+`)
 	// The stored end of a log can begin inside a token, which leaves only its length to recognize it by.
-	token = regexp.MustCompile(`eyJ[\w.-]{16,}|[\w.-]{128,}`)
+	token = lazyregexp.New(`eyJ[\w.-]{16,}|[\w.-]{128,}`)
 )
 
 // hideCredentials replaces the passwords and tokens in a text.
 func hideCredentials(text string) string {
-	text = urlPassword.ReplaceAllString(text, "${1}"+redact.Hidden+"@")
-	text = assignment.ReplaceAllString(text, "${1}"+redact.Hidden)
-	return token.ReplaceAllLiteralString(text, redact.Hidden)
+	text = urlPassword().ReplaceAllString(text, "${1}"+redact.Hidden+"@")
+	text = assignment().ReplaceAllString(text, "${1}"+redact.Hidden)
+	return token().ReplaceAllLiteralString(text, redact.Hidden)
 }
 
 // isCredential reports whether a field is a string with a name such as password, or the value of such a variable.
@@ -33,7 +33,7 @@ func isCredential(object map[string]any, field string) bool {
 	if field == "value" {
 		name, _ = object["name"].(string)
 	}
-	return isString && credentialName.MatchString(name)
+	return isString && credentialName().MatchString(name)
 }
 
 func hasCredential(value any) bool {

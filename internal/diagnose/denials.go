@@ -6,9 +6,10 @@ package diagnose
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // An access is a request without which a component cannot do its work.
@@ -92,7 +93,7 @@ func (r *reader) whyDenied(ctx context.Context, a access) (string, error) {
 	return fmt.Sprintf("no role lets %s %s %s", a.user, a.verb, a.resource), nil
 }
 
-var modeFlag = regexp.MustCompile(`--authorization-mode=([\w,]+)`)
+var modeFlag = lazyregexp.New(`--authorization-mode=([\w,]+)`)
 
 // authorizers returns the modes of kuberow serve or of the API server's static pod, and nil if they are unknown.
 func (r *reader) authorizers(ctx context.Context) (modes []string, err error) {
@@ -104,7 +105,7 @@ func (r *reader) authorizers(ctx context.Context) (modes []string, err error) {
 			(SELECT json FROM all_objects WHERE key GLOB '/registry/pods/kube-system/kube-apiserver-*'),
 			'--authorization-mode=Node,RBAC')
 		WHERE '*' IN known_scopes`)
-	match := modeFlag.FindStringSubmatch(strings.Join(specs, ""))
+	match := modeFlag().FindStringSubmatch(strings.Join(specs, ""))
 	if match == nil || strings.Contains(match[1], "Webhook") || strings.Contains(match[1], "ABAC") {
 		return nil, err
 	}

@@ -2,9 +2,10 @@ package diagnose
 
 import (
 	"context"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Limits that keep a finding on one screen.
@@ -15,7 +16,7 @@ const (
 	maxQuoteWidth   = 300
 )
 
-var logTime = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\S+ `)
+var logTime = lazyregexp.New(`^\d{4}-\d\d-\d\dT\S+ `)
 
 // details returns the evidence for a problem.
 func (r *reader) details(ctx context.Context, p problem) (details []Detail, err error) {
@@ -62,7 +63,7 @@ const withheldLog = "The pod uses a Secret, which its log could reveal."
 
 func lastLines(log string) (lines []string) {
 	for line := range strings.Lines(log) {
-		line = strings.TrimSpace(logTime.ReplaceAllString(line, ""))
+		line = strings.TrimSpace(logTime().ReplaceAllString(line, ""))
 		if line != "" {
 			lines = append(lines, line)
 		}

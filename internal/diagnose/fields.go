@@ -2,12 +2,12 @@ package diagnose
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"kuberow/internal/base/fielddiff"
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A fieldPath names a field in every version of an object. It has the name of a list's item in place of its position,
@@ -25,11 +25,11 @@ func (p fieldPath) has(names ...string) bool {
 	return slices.ContainsFunc(p, func(name string) bool { return slices.Contains(names, name) })
 }
 
-var pathStep = regexp.MustCompile(`\."([^"]*)"|\.([^.\[]+)|\[(\d+)\]`)
+var pathStep = lazyregexp.New(`\."([^"]*)"|\.([^.\[]+)|\[(\d+)\]`)
 
 // resolvePath converts a path of SQLite, such as $.spec.containers[0], whose positions refer to the given object.
 func resolvePath(text string, value any) (path fieldPath) {
-	for _, step := range pathStep.FindAllStringSubmatch(text, -1) {
+	for _, step := range pathStep().FindAllStringSubmatch(text, -1) {
 		object, _ := value.(map[string]any)
 		list, _ := value.([]any)
 		i, err := strconv.Atoi(step[3])

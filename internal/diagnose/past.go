@@ -9,13 +9,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"sync"
 
 	"github.com/jmoiron/sqlx"
 	_ "modernc.org/sqlite" // the driver
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/sqlstore"
 )
 
@@ -82,11 +82,11 @@ func (p *past) setUp(ctx context.Context) error {
 }
 
 // sqlWord also matches comments and strings, so that the words in them are skipped.
-var sqlWord = regexp.MustCompile(`--.*|'[^']*'|\w+`)
+var sqlWord = lazyregexp.New(`--.*|'[^']*'|\w+`)
 
 // define creates the tables and views that a statement needs. Creating all would take longer than the checks.
 func (p *past) define(ctx context.Context, statement string) error {
-	for _, word := range sqlWord.FindAllString(strings.ToLower(statement), -1) {
+	for _, word := range sqlWord().FindAllString(strings.ToLower(statement), -1) {
 		definition := p.undefined[word]
 		if definition == "" {
 			continue

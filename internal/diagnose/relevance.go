@@ -4,13 +4,13 @@ package diagnose
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/podresources"
 )
 
@@ -73,12 +73,12 @@ func (q *inquiry) containers() []corev1.Container {
 	return slices.Concat(q.pod.Spec.InitContainers, q.pod.Spec.Containers)
 }
 
-var commandWord = regexp.MustCompile(`[\w.]+`)
+var commandWord = lazyregexp.New(`[\w.]+`)
 
 // isInCommand reports whether a container's command names a variable or a key, or the variable that has the key.
 func (q *inquiry) isInCommand(d difference) bool {
 	for _, c := range q.containers() {
-		words := commandWord.FindAllString(strings.Join(slices.Concat(c.Command, c.Args), " "), -1)
+		words := commandWord().FindAllString(strings.Join(slices.Concat(c.Command, c.Args), " "), -1)
 		if d.path.has("data") && slices.Contains(words, d.name()) {
 			return true
 		}

@@ -3,11 +3,11 @@ package diagnose
 import (
 	"context"
 	"encoding/base64"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/redact"
 )
@@ -16,7 +16,7 @@ import (
 const shortestSecret = 4
 
 // programInput matches the fields into which someone may have copied a Secret's value.
-var programInput = regexp.MustCompile(`^data|\.(env|command|args|lifecycle)|Probe|ontainers(\[\d+\])?$`)
+var programInput = lazyregexp.New(`^data|\.(env|command|args|lifecycle)|Probe|ontainers(\[\d+\])?$`)
 
 // conceal hides credentials in all that a finding quotes. Every finding passes through it.
 //
@@ -43,7 +43,7 @@ func (r *reader) conceal(ctx context.Context, f *Finding) error {
 		return err
 	}
 	for i, c := range f.Since.Changes {
-		if programInput.MatchString(c.Field) {
+		if programInput().MatchString(c.Field) {
 			f.Since.Changes[i].Was = secrets.Replace(c.Was)
 			f.Since.Changes[i].Now = secrets.Replace(c.Now)
 		}

@@ -3,8 +3,9 @@ package diagnose
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // This rule needs a container's log. The problem views must not read logs, because a past revision has none.
@@ -21,14 +22,14 @@ const (
 			AND node.json ->> '$.status.daemonEndpoints.kubeletEndpoint.Port' <> 10250`
 )
 
-var addressInUse = regexp.MustCompile(`(?i)address (already )?in use`)
+var addressInUse = lazyregexp.New(`(?i)address (already )?in use`)
 
 // causeWithLog returns the cause of a problem. It is more exact if the log shows that a hostNetwork pod's port is
 // taken, on a node that shares the ports of the engine's machine.
 func (r *reader) causeWithLog(ctx context.Context, p problem, details []Detail) (string, error) {
 	unexplained := p.facts.Code > 0 && !slices.Contains([]int{126, 127, 137, 143}, p.facts.Code) // see crash_problems
 	saysInUse := func(d Detail) bool {
-		return d.Topic == "Log" && slices.ContainsFunc(d.Lines, addressInUse.MatchString)
+		return d.Topic == "Log" && slices.ContainsFunc(d.Lines, addressInUse().MatchString)
 	}
 	if !unexplained || !slices.ContainsFunc(details, saysInUse) {
 		return p.Cause, nil

@@ -5,10 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
 	"go.yaml.in/yaml/v2"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Text can hold any number of JSON and YAML documents, whose strings can hold more. A document that has no Secret
@@ -33,13 +34,13 @@ const (
 )
 
 var (
-	separator = regexp.MustCompile(`(?:^|[\r\n])\x{feff}?(---)(?:[ \t]|\r|(?m:$))`)
-	jsonStart = regexp.MustCompile(`^(?:[\s,\x{feff}]|#[^\r\n]*[\r\n])*[{\[]`)
-	comment   = regexp.MustCompile(`#[^\r\n]*`)
+	separator = lazyregexp.New(`(?:^|[\r\n])\x{feff}?(---)(?:[ \t]|\r|(?m:$))`)
+	jsonStart = lazyregexp.New(`^(?:[\s,\x{feff}]|#[^\r\n]*[\r\n])*[{\[]`)
+	comment   = lazyregexp.New(`#[^\r\n]*`)
 
-	secretKind = regexp.MustCompile(kindPattern)
-	secretData = regexp.MustCompile(`(^|\W|\\[nrt])(data|stringData)` + colon)
-	otherKind  = regexp.MustCompile(versionPattern + nextKey + kindPattern + `|` + kindPattern + nextKey + versionPattern)
+	secretKind = lazyregexp.New(kindPattern)
+	secretData = lazyregexp.New(`(^|\W|\\[nrt])(data|stringData)` + colon)
+	otherKind  = lazyregexp.New(versionPattern + nextKey + kindPattern + `|` + kindPattern + nextKey + versionPattern)
 )
 
 // text redacts the Secrets in a string, a stored value or a file.
@@ -64,7 +65,7 @@ func (r *redactor) text(text string) string {
 	var out strings.Builder
 	start := 0
 	if strings.Contains(text, "---") {
-		for _, match := range separator.FindAllStringSubmatchIndex(text, -1) {
+		for _, match := range separator().FindAllStringSubmatchIndex(text, -1) {
 			out.WriteString(r.documents(text[start:match[2]]) + "---")
 			start = match[3]
 		}
@@ -76,7 +77,7 @@ func (r *redactor) text(text string) string {
 func (r *redactor) documents(text string) string {
 	var out strings.Builder
 	for {
-		start := len(jsonStart.FindString(text)) - 1
+		start := len(jsonStart().FindString(text)) - 1
 		if start < 0 {
 			break
 		}
@@ -112,7 +113,7 @@ func (r *redactor) yamlDocument(text string) string {
 		return r.unparsed(text)
 	}
 	before := r.found
-	r.unparsed(strings.Join(comment.FindAllString(text, -1), "\n")) // counts a Secret that is commented out
+	r.unparsed(strings.Join(comment().FindAllString(text, -1), "\n")) // counts a Secret that is commented out
 	value = r.walk(value, false)
 	if r.found == before {
 		return text
@@ -182,8 +183,8 @@ func withStringKeys(value any, depth int) (_ any, ok bool) {
 
 // unparsed handles a template, a script or prose. Where a Secret ends in such text is unknown, so all of it is hidden.
 func (r *redactor) unparsed(text string) string {
-	if strings.Contains(text, "Secret") && secretKind.MatchString(text) && secretData.MatchString(text) &&
-		secretKind.MatchString(otherKind.ReplaceAllString(text, "")) {
+	if strings.Contains(text, "Secret") && secretKind().MatchString(text) && secretData().MatchString(text) &&
+		secretKind().MatchString(otherKind().ReplaceAllString(text, "")) {
 		return inPlaceOf(text, r.hide(text))
 	}
 	return r.base64Runs(text)

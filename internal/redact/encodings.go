@@ -4,9 +4,9 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"io"
-	"regexp"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/textfile"
 )
 
@@ -18,8 +18,8 @@ const (
 
 var (
 	// letterEscape matches the escapes of JSON and YAML that can stand for a letter, or for the NUL of UTF-16.
-	letterEscape = regexp.MustCompile(`\\([0xU]|u00[04-7])`)
-	lineBreak    = regexp.MustCompile(`^\r?\n[ \t]*`)
+	letterEscape = lazyregexp.New(`\\([0xU]|u00[04-7])`)
+	lineBreak    = lazyregexp.New(`^\r?\n[ \t]*`)
 )
 
 // mayHoldSecret is false for most text, which then need not be parsed. It looks through any depth of escaping.
@@ -28,7 +28,7 @@ func mayHoldSecret(text string) bool {
 		return true
 	}
 	start, _ := nextBase64(text)
-	return start >= 0 || letterEscape.MatchString(text)
+	return start >= 0 || letterEscape().MatchString(text)
 }
 
 // binary handles text with NUL bytes. If it has a Secret, the result is UTF-8.
@@ -126,7 +126,7 @@ func inBase64Alphabet(c byte) bool {
 // wrappedEnd extends a run over its padding, and over more lines if it has the width of PEM or of the base64 command.
 func wrappedEnd(text string, start, end int) int {
 	for width := end - start; (width == 64 || width == 76) && end-start == width; {
-		next := end + len(lineBreak.FindString(text[end:]))
+		next := end + len(lineBreak().FindString(text[end:]))
 		nextEnd := base64End(text, next)
 		rest := text[nextEnd:]
 		isKey := strings.HasPrefix(rest, ":")

@@ -9,7 +9,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 const (
@@ -21,13 +22,13 @@ const (
 	database = "a database that may hold Secrets"
 )
 
-var databaseName = regexp.MustCompile(`^cluster\.db|-(wal|shm|journal)$`)
+var databaseName = lazyregexp.New(`^cluster\.db|-(wal|shm|journal)$`)
 
 // Sensitive describes a file that must not be published, such as "a private key", or returns "" for any other file.
 // It catches accidents, such as sharing a data directory, and does not look inside archives or programs.
 func Sensitive(path string) (string, error) {
 	// These are not even opened: closing a file drops the locks that SQLite holds on it in this process.
-	if _, err := os.Stat(path + "-shm"); err == nil || databaseName.MatchString(filepath.Base(path)) {
+	if _, err := os.Stat(path + "-shm"); err == nil || databaseName().MatchString(filepath.Base(path)) {
 		return database, nil
 	}
 	file, err := os.Open(path)

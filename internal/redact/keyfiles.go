@@ -2,10 +2,10 @@ package redact
 
 import (
 	"encoding/csv"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/textfile"
 	"kuberow/internal/base/yamllimit"
 )
@@ -14,28 +14,28 @@ import (
 // that a handout with a placeholder is shared.
 
 var (
-	pemKey    = regexp.MustCompile(`PRIVATE KEY-----[ \t]*(\r|\n|\\+[rn])`)
-	clientKey = regexp.MustCompile(`client-key-data` + colon + `([|>]-?\s+)?[A-Za-z0-9+/]{16}`)
+	pemKey    = lazyregexp.New(`PRIVATE KEY-----[ \t]*(\r|\n|\\+[rn])`)
+	clientKey = lazyregexp.New(`client-key-data` + colon + `([|>]-?\s+)?[A-Za-z0-9+/]{16}`)
 
 	// The decoder of an EncryptionConfiguration ignores the case of field names.
-	encryptionProvider = regexp.MustCompile(`(?i)(aescbc|aesgcm|secretbox)` + colon)
-	encryptionKey      = regexp.MustCompile(`(?i)secret` + colon + `([|>]-?\s+)?[a-z0-9+/]{22}`)
+	encryptionProvider = lazyregexp.New(`(?i)(aescbc|aesgcm|secretbox)` + colon)
+	encryptionKey      = lazyregexp.New(`(?i)secret` + colon + `([|>]-?\s+)?[a-z0-9+/]{22}`)
 
-	kubeconfigContexts = regexp.MustCompile(`current-context` + colon)
-	kubeconfigToken    = regexp.MustCompile(`token` + colon + `[\w.+/-]{16}`)
+	kubeconfigContexts = lazyregexp.New(`current-context` + colon)
+	kubeconfigToken    = lazyregexp.New(`token` + colon + `[\w.+/-]{16}`)
 
-	tokenWord   = regexp.MustCompile(`(?i)token|secret|passw`)
-	randomToken = regexp.MustCompile(`^[\w.+/=-]{16,}$`)
+	tokenWord   = lazyregexp.New(`(?i)token|secret|passw`)
+	randomToken = lazyregexp.New(`^[\w.+/=-]{16,}$`)
 )
 
 // keyIn describes the key in one layer of a file, or returns "".
 func keyIn(text string) string {
 	switch {
-	case pemKey.MatchString(text), clientKey.MatchString(text):
+	case pemKey().MatchString(text), clientKey().MatchString(text):
 		return "a private key"
-	case encryptionProvider.MatchString(text) && encryptionKey.MatchString(text):
+	case encryptionProvider().MatchString(text) && encryptionKey().MatchString(text):
 		return "an encryption key"
-	case kubeconfigContexts.MatchString(text) && kubeconfigToken.MatchString(text):
+	case kubeconfigContexts().MatchString(text) && kubeconfigToken().MatchString(text):
 		return "a token"
 	}
 	return ""
@@ -76,8 +76,8 @@ func isTokenFile(name, text string) bool {
 		if token == "" || strings.ContainsAny(token, ` {["`) { // prose or JSON
 			return false
 		}
-		isRandom := randomToken.MatchString(token) && strings.ContainsAny(token, "0123456789")
+		isRandom := randomToken().MatchString(token) && strings.ContainsAny(token, "0123456789")
 		isKubernetes := strings.HasPrefix(user, "system:") || len(fields) > 3 && strings.Contains(fields[3], "system:")
-		return isRandom || isKubernetes || tokenWord.MatchString(token) || tokenWord.MatchString(name)
+		return isRandom || isKubernetes || tokenWord().MatchString(token) || tokenWord().MatchString(name)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/yamllimit"
 )
 
@@ -171,9 +172,9 @@ func forms(value string) (all []string) {
 }
 
 var (
-	bearer     = regexp.MustCompile(`eyJ[\w-]+\.[\w-]+\.[\w-]+`)
-	privateKey = regexp.MustCompile(`-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?-----END [A-Z ]*PRIVATE KEY-----`)
-	codedPEM   = regexp.MustCompile(`LS0t[A-Za-z0-9+/=]{40,}`)
+	bearer     = lazyregexp.New(`eyJ[\w-]+\.[\w-]+\.[\w-]+`)
+	privateKey = lazyregexp.New(`-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?-----END [A-Z ]*PRIVATE KEY-----`)
+	codedPEM   = lazyregexp.New(`LS0t[A-Za-z0-9+/=]{40,}`)
 )
 
 // Text hides in a text what it knows, and what cannot be anything else.
@@ -182,10 +183,10 @@ func (m *Masks) Text(s string) string {
 	for _, short := range m.beside {
 		s = short.ReplaceAllString(s, "$1<secret>$2")
 	}
-	s = bearer.ReplaceAllString(s, "<token>")
-	s = privateKey.ReplaceAllString(s, "<private key>")
-	return codedPEM.ReplaceAllStringFunc(s, func(coded string) string {
-		if plain, _ := base64.StdEncoding.DecodeString(coded); privateKey.Match(plain) {
+	s = bearer().ReplaceAllString(s, "<token>")
+	s = privateKey().ReplaceAllString(s, "<private key>")
+	return codedPEM().ReplaceAllStringFunc(s, func(coded string) string {
+		if plain, _ := base64.StdEncoding.DecodeString(coded); privateKey().Match(plain) {
 			return "<private key>"
 		}
 		return coded

@@ -14,10 +14,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/yamllimit"
 	"kuberow/internal/encryption"
 )
@@ -125,14 +125,14 @@ func encode(v any) []byte {
 }
 
 // otherGroup matches an apiVersion outside the core group, where Secret is just the name of a custom resource.
-var otherGroup = regexp.MustCompile(`^[a-z0-9-]+(\.[a-z0-9-]+)+/`)
+var otherGroup = lazyregexp.New(`^[a-z0-9-]+(\.[a-z0-9-]+)+/`)
 
 // walk redacts the Secrets in v. If listed is set, v is the items of a SecretList, which need no kind.
 func (r *redactor) walk(v any, listed bool) any {
 	switch v := v.(type) {
 	case map[string]any:
 		kind := v["kind"]
-		if version, ok := v["apiVersion"].(string); ok && otherGroup.MatchString(version) {
+		if version, ok := v["apiVersion"].(string); ok && otherGroup().MatchString(version) {
 			kind = nil
 		}
 		// An object reference has a kind too, but no data.

@@ -3,17 +3,17 @@ package scenario
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/receipt"
 	"kuberow/internal/scenario/format"
 )
 
 const checkLimit = 3 * time.Minute
 
-var readsLogs = regexp.MustCompile(`(?m)^[^#\n]*\bkubectl\b[^|\n]* logs `)
+var readsLogs = lazyregexp.New(`(?m)^[^#\n]*\bkubectl\b[^|\n]* logs `)
 
 // verify judges the current page, which must have a check, and also returns that check's output.
 func (a *attempt) verify(ctx context.Context) (receipt.Result, string) {
@@ -33,7 +33,7 @@ func (a *attempt) judge(ctx context.Context, result receipt.Result) receipt.Resu
 		result = broken("it may pass only because the setup is still running: " + a.Running[0])
 	case len(a.Doubts) > 0 && result.Passed && !earned:
 		result = broken("it may pass only because the setup failed: " + a.Doubts[0])
-	case !result.Passed && readsLogs.MatchString(a.page().Verify.Source):
+	case !result.Passed && readsLogs().MatchString(a.page().Verify.Source):
 		if pods := a.unsimulatedPods(ctx); len(pods) > 0 {
 			result = broken("it reads logs, which may be incomplete: " + pods[0])
 		}

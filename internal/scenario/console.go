@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/shellword"
 	"kuberow/internal/simulation/nodeos"
 	"kuberow/internal/simulation/nodeos/ssh"
@@ -21,7 +21,7 @@ const maxOutput = 32 << 10
 // printStatus follows each command. It also resets the options with which a sourced script would affect the next one.
 const printStatus = `{ printf '\036status %d\036' $?; set +eux; } 2>/dev/null`
 
-var statusMark = regexp.MustCompile("\x1estatus ([0-9]{1,3})\x1e")
+var statusMark = lazyregexp.New("\x1estatus ([0-9]{1,3})\x1e")
 
 // console is a shell on a simulated node that runs one command at a time. The processes that those leave behind,
 // such as a port-forward, keep running until it is closed.
@@ -75,9 +75,9 @@ func (c *console) Write(data []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.output = append(c.output, data...)
-	if match := statusMark.FindSubmatch(c.output); match != nil {
+	if match := statusMark().FindSubmatch(c.output); match != nil {
 		status, _ := strconv.Atoi(string(match[1])) // it has only digits
-		c.output = statusMark.ReplaceAll(c.output, nil)
+		c.output = statusMark().ReplaceAll(c.output, nil)
 		select {
 		case c.statuses <- status:
 		default: // a script printed the mark
@@ -112,7 +112,7 @@ func (c *console) run(ctx context.Context, command string) (o outcome) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	o.output = terminalCodes.ReplaceAllString(string(c.output), "")
+	o.output = terminalCodes().ReplaceAllString(string(c.output), "")
 	o.missing = c.missing
 	c.output = nil
 	c.missing = nil
@@ -120,7 +120,7 @@ func (c *console) run(ctx context.Context, command string) (o outcome) {
 }
 
 // terminalCodes matches colors and cursor movements, which a transcript does not need.
-var terminalCodes = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|[\r\x08]`)
+var terminalCodes = lazyregexp.New(`\x1b\[[0-9;?]*[A-Za-z]|[\r\x08]`)
 
 func (c *console) hasExited() bool {
 	select {

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/scenario/format"
 	"kuberow/internal/scenario/markup"
 )
@@ -20,14 +20,14 @@ import (
 // may never be taken, and a name may be in a variable. Results depend on what the simulator reports at run time.
 
 var (
-	programName = regexp.MustCompile(`^[a-z][a-z0-9_.+-]*$`)
-	download    = regexp.MustCompile(`^(?:--filename=)?https://([a-z0-9.-]+\.(?:com|dev|io|net|org|sh))(?:/|$)`)
-	ownProgram  = regexp.MustCompile(`(?:> *\S*bin/|alias +)([\w.-]+)`)
+	programName = lazyregexp.New(`^[a-z][a-z0-9_.+-]*$`)
+	download    = lazyregexp.New(`^(?:--filename=)?https://([a-z0-9.-]+\.(?:com|dev|io|net|org|sh))(?:/|$)`)
+	ownProgram  = lazyregexp.New(`(?:> *\S*bin/|alias +)([\w.-]+)`)
 
 	// A task without a solution names its tools only in prose.
-	toolInProse     = regexp.MustCompile("`(helm|docker|podman|istioctl|trivy|falco|openssl|dpkg)[ `]")
-	manifestInProse = regexp.MustCompile("`(https://[^`\\s]+\\.ya?ml)`")
-	addOnInProse    = regexp.MustCompile(`\bInstall (?:the )?(Calico|Cilium|Flannel|Istio|Linkerd|Falco|cert-manager)\b`)
+	toolInProse     = lazyregexp.New("`(helm|docker|podman|istioctl|trivy|falco|openssl|dpkg)[ `]")
+	manifestInProse = lazyregexp.New("`(https://[^`\\s]+\\.ya?ml)`")
+	addOnInProse    = lazyregexp.New(`\bInstall (?:the )?(Calico|Cilium|Flannel|Istio|Linkerd|Falco|cert-manager)\b`)
 
 	downloaders = strings.Fields("curl git helm k kubectl wget")
 	builtins    = strings.Fields(`alias bg bind break builtin cd command compgen complete continue dirs disown eval exit
@@ -77,7 +77,7 @@ func surveyOf(s *format.Scenario) survey {
 }
 
 func (s survey) read(place, source string) {
-	for _, match := range ownProgram.FindAllStringSubmatch(source, -1) {
+	for _, match := range ownProgram().FindAllStringSubmatch(source, -1) {
 		s.defined[match[1]] = true
 	}
 	file, err := parseBash(source)
@@ -98,19 +98,19 @@ func (s survey) read(place, source string) {
 }
 
 func (s survey) readProse(text string) {
-	for _, match := range toolInProse.FindAllStringSubmatch(text, -1) {
+	for _, match := range toolInProse().FindAllStringSubmatch(text, -1) {
 		s.readCommand(inText, match[1:])
 	}
-	for _, match := range manifestInProse.FindAllStringSubmatch(text, -1) {
+	for _, match := range manifestInProse().FindAllStringSubmatch(text, -1) {
 		s.readCommand(inText, []string{"kubectl", match[1]})
 	}
-	for _, match := range addOnInProse.FindAllStringSubmatch(text, -1) {
+	for _, match := range addOnInProse().FindAllStringSubmatch(text, -1) {
 		s.addOns[match[1]] = true
 	}
 }
 
 func (s survey) readCommand(place string, words []string) {
-	if len(words) == 0 || !programName.MatchString(words[0]) {
+	if len(words) == 0 || !programName().MatchString(words[0]) {
 		return
 	}
 	if showsCertificate(words) {
@@ -123,7 +123,7 @@ func (s survey) readCommand(place string, words []string) {
 		return
 	}
 	for _, word := range words[1:] {
-		match := download.FindStringSubmatch(word)
+		match := download().FindStringSubmatch(word)
 		isPublic := match != nil && !strings.Contains(match[1], "example.") // the usual host of an Ingress
 		if isPublic && s.hosts[match[1]] == "" {
 			s.hosts[match[1]] = place

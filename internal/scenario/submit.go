@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"regexp"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/receipt"
 	"kuberow/internal/scenario/format"
 	"kuberow/walkthrough/lab"
@@ -18,11 +18,11 @@ const factFinished = "the last page is reached"
 
 func stepFact(step int) string { return fmt.Sprint("step ", step) }
 
-var notInName = regexp.MustCompile(`[^\pL\pN._-]+`)
+var notInName = lazyregexp.New(`[^\pL\pN._-]+`)
 
 // Rubric returns what [lab.FromRubric] needs to grade a scenario. Its checks are scripts, which no grader repeats.
 func Rubric(s *format.Scenario) receipt.Rubric {
-	rubric := receipt.Rubric{Name: "scenario-" + notInName.ReplaceAllString(s.Name, "-"), Version: s.Identity()}
+	rubric := receipt.Rubric{Name: "scenario-" + notInName().ReplaceAllString(s.Name, "-"), Version: s.Identity()}
 	for _, page := range s.Pages {
 		if page.Verify != nil {
 			rubric.Checks = append(rubric.Checks, receipt.Check{Fact: stepFact(page.Step)})

@@ -2,18 +2,18 @@ package scenario
 
 import (
 	"context"
-	"regexp"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/scenario/format"
 )
 
 const commandLimit = 3 * time.Minute
 
 var (
-	login = regexp.MustCompile(`^ssh (?:root@)?(` + format.ControlPlane + `|` + format.Worker + `)$`)
+	login = lazyregexp.New(`^ssh (?:root@)?(` + format.ControlPlane + `|` + format.Worker + `)$`)
 	// endless matches the commands that a student ends with Ctrl-C.
-	endless = regexp.MustCompile(`^(watch |(tail|journalctl)[^|]* -f\b|` +
+	endless = lazyregexp.New(`^(watch |(tail|journalctl)[^|]* -f\b|` +
 		`(k|kubectl) [^|]*(get [^|]*(-w|--watch)( |$)|logs[^|]* (-f|--follow)( |$)|port-forward [^&]*$))`)
 )
 
@@ -33,7 +33,7 @@ func (t *typist) turnPage(ctx context.Context) {
 func (t *typist) enter(ctx context.Context, command string) outcome {
 	ctx, cancel := withLimit(ctx, commandLimit)
 	defer cancel()
-	if match := login.FindStringSubmatch(command); match != nil {
+	if match := login().FindStringSubmatch(command); match != nil {
 		t.node = match[1]
 		return outcome{}
 	}
@@ -41,7 +41,7 @@ func (t *typist) enter(ctx context.Context, command string) outcome {
 		t.node = format.ControlPlane
 		return outcome{}
 	}
-	if endless.MatchString(command) {
+	if endless().MatchString(command) {
 		command = "timeout 5 " + command + " || true"
 	}
 	o := t.shell(ctx).run(ctx, command)

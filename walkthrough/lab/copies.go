@@ -3,8 +3,9 @@ package lab
 import (
 	"fmt"
 	"hash/fnv"
-	"regexp"
 	"slices"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Who hands in a neighbour's history must change all in it that no two clusters share: the cluster's number, the uid of each object and
@@ -15,7 +16,7 @@ import (
 type marks []uint64
 
 // uid is how the API writes that of the object itself, which comes first.
-var uid = regexp.MustCompile(`"uid":"[^"]+"`)
+var uid = lazyregexp.New(`"uid":"[^"]+"`)
 
 // add looks at a row that fits its table.
 func (m *marks) add(table string, row []any) {
@@ -27,7 +28,7 @@ func (m *marks) add(table string, row []any) {
 		mark = row[3] // at
 	case "kv":
 		if value, _ := row[valueColumn].(string); row[versionColumn] == int64(1) {
-			mark = uid.FindString(value)
+			mark = uid().FindString(value)
 		}
 	}
 	if mark != nil && mark != "" {

@@ -32,7 +32,7 @@ func taskAnswers(a answer) (tasks []taskAnswer) {
 	typed, _, _ := strings.Cut(a.typed, "# Wait\n")
 	for _, section := range strings.Split(typed, "# Task ")[1:] {
 		number, lines, _ := strings.Cut(section, "\n")
-		foreign := func(criterion string) bool { return taskNumber.FindString(criterion) != number }
+		foreign := func(criterion string) bool { return taskNumber().FindString(criterion) != number }
 		tasks = append(tasks, taskAnswer{number, linesOf(lines), slices.DeleteFunc(slices.Clone(a.red), foreign)})
 	}
 	return tasks
@@ -96,7 +96,7 @@ func (s *sitting) verify() {
 	s.t.Helper()
 	for _, r := range s.score() {
 		want := slices.ContainsFunc(s.answered, func(task taskAnswer) bool {
-			return task.number == taskNumber.FindString(r.Criterion) && !slices.Contains(task.red, r.Criterion)
+			return task.number == taskNumber().FindString(r.Criterion) && !slices.Contains(task.red, r.Criterion)
 		})
 		if r.Passed != want {
 			s.t.Errorf("after %d tasks, %q passed: %t. %s", len(s.answered), r.Criterion, r.Passed, r.Seen)
@@ -215,7 +215,7 @@ func testOmittedExamSteps(t *testing.T, l *Lab) {
 			}
 			results := s.score()
 			for _, task := range tasks {
-				lost := func(r Result) bool { return !r.Passed && taskNumber.FindString(r.Criterion) == task.number }
+				lost := func(r Result) bool { return !r.Passed && taskNumber().FindString(r.Criterion) == task.number }
 				if !slices.ContainsFunc(results, lost) {
 					t.Errorf("task %s earns all points without %s", task.number, task.lines[step])
 				}

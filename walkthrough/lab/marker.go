@@ -10,12 +10,12 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/shellword"
 	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
@@ -107,7 +107,7 @@ func (l *Lab) editedSince(s *start) bool {
 }
 
 // plainWord cannot close a string or open a comment in SQL.
-var plainWord = regexp.MustCompile(`^[\pL\pN]+([._:/@-][\pL\pN]+)*$`)
+var plainWord = lazyregexp.New(`^[\pL\pN]+([._:/@-][\pL\pN]+)*$`)
 
 var errOtherNames = errors.New("its object names differ from those that lab.yaml assigns to this student; " +
 	"if the lab was edited after it was handed out, use the earlier version")
@@ -129,11 +129,11 @@ func (l *Lab) resume(s *start, files ...*sqlx.DB) (*attempt, error) {
 	maps.DeleteFunc(now.Names, func(_ string, source play.NameSource) bool { return source.Query == "" })
 	for word := range then.wordLists() {
 		current := l.Names[word].OneOf
-		if current == nil && (!plainWord.MatchString(word) || !l.inSetup(word)) {
+		if current == nil && (!plainWord().MatchString(word) || !l.inSetup(word)) {
 			continue
 		}
 		name := given.Replace(word) // untrusted, and about to be substituted into grade.sql
-		if !plainWord.MatchString(name) && !slices.Contains(current, name) {
+		if !plainWord().MatchString(name) && !slices.Contains(current, name) {
 			return nil, errOtherNames
 		}
 		now.Names[word] = play.NameSource{OneOf: []string{name}}

@@ -32,7 +32,7 @@ func NewFrom(dir, builtIn string) error {
 		return err
 	}
 	// The aside would tell students to start the original.
-	return os.WriteFile(filepath.Join(dir, "task.md"), aside.ReplaceAll(task, nil), 0o600)
+	return os.WriteFile(filepath.Join(dir, "task.md"), aside().ReplaceAll(task, nil), 0o600)
 }
 
 func copyLab(dir string, source fs.FS, folder string) error {

@@ -17,7 +17,7 @@ func TestEveryBuiltInLabCanBeCopied(t *testing.T) {
 		}
 		copied := mustOpen(t, dir)
 		want := mustOpen(t, name).files
-		want["task.md"] = aside.ReplaceAll(want["task.md"], nil)
+		want["task.md"] = aside().ReplaceAll(want["task.md"], nil)
 		if copied.Name != "week 5" || !maps.EqualFunc(copied.files, want, bytes.Equal) {
 			t.Errorf("the copy of %s, named %q, differs from it", name, copied.Name)
 		}

@@ -131,7 +131,7 @@ func recordedNames(rubric *receipt.Rubric, r *receipt.Receipt) *play.Chosen {
 	names := play.Names{}
 	words := map[string]string{}
 	for word, choices := range rubric.Names {
-		if name := r.Names[word]; plainWord.MatchString(name) || slices.Contains(choices, name) {
+		if name := r.Names[word]; plainWord().MatchString(name) || slices.Contains(choices, name) {
 			names[word] = play.NameSource{}
 			words[word] = name
 		}

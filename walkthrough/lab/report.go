@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 )
 
@@ -129,14 +129,14 @@ func (c *Class) summary(out io.Writer, graded []Handin) {
 func failures(graded []Handin, criterion int) (seen []string) {
 	for _, h := range graded {
 		if r := h.Results[criterion]; !r.Passed && !strings.HasPrefix(r.Hint, waiting) {
-			seen = append(seen, alike.ReplaceAllString(cmp.Or(r.CommonSeen, r.Seen), ""))
+			seen = append(seen, alike().ReplaceAllString(cmp.Or(r.CommonSeen, r.Seen), ""))
 		}
 	}
 	return seen
 }
 
 // alike is what differs where students did the same: revisions, and the ends of pods' names.
-var alike = regexp.MustCompile(` at revision \d+|-[a-z0-9]{5,10}-[a-z0-9]{5}\b`)
+var alike = lazyregexp.New(` at revision \d+|-[a-z0-9]{5,10}-[a-z0-9]{5}\b`)
 
 // bar is how long that of a criterion is which all have passed.
 const bar = 14

@@ -5,18 +5,18 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/internal/escape"
 )
 
 // The review of a practice exam takes its structure from solution.md, in which "## Storage" starts a domain and
 // "### 3. Title" a task. A criterion belongs to the task whose number it starts with.
 
-var taskNumber = regexp.MustCompile(`^\d+`)
+var taskNumber = lazyregexp.New(`^\d+`)
 
 // reviewedTask is a task's section of solution.md, with the student's results.
 type reviewedTask struct {
@@ -62,7 +62,7 @@ func splitSolution(markdown string) (tasks []*reviewedTask) {
 		case !inCode && marks == "##":
 			domain = heading
 			current = new(reviewedTask)
-		case !inCode && marks == "###" && taskNumber.MatchString(heading):
+		case !inCode && marks == "###" && taskNumber().MatchString(heading):
 			current = &reviewedTask{domain: domain, title: heading}
 			tasks = append(tasks, current)
 		default:
@@ -78,7 +78,7 @@ func withResults(tasks []*reviewedTask, results []Result) []*reviewedTask {
 	for _, r := range results {
 		owner := other
 		for _, t := range tasks {
-			if taskNumber.FindString(t.title) == taskNumber.FindString(r.Criterion) {
+			if taskNumber().FindString(t.title) == taskNumber().FindString(r.Criterion) {
 				owner = t
 			}
 		}
@@ -115,7 +115,7 @@ func scoreByDomain(tasks []*reviewedTask) string {
 			}
 			part.Results = append(part.Results, t.outcome.Results...)
 			if !t.outcome.Passed() {
-				missed = append(missed, taskNumber.FindString(t.title))
+				missed = append(missed, taskNumber().FindString(t.title))
 			}
 		}
 		total.Results = append(total.Results, part.Results...)

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"regexp"
 	"sync"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/server"
 	"kuberow/sqlstore"
@@ -22,7 +22,7 @@ import (
 // the desk's: kubectl means this cluster and no other.
 
 // aside is the line of a built-in lab that only readers on GitHub need.
-var aside = regexp.MustCompile("(?m)^> Start with `kuberow lab start .*\n\n?")
+var aside = lazyregexp.New("(?m)^> Start with `kuberow lab start .*\n\n?")
 
 // Work opens the terminal of a student, and returns when it has ended.
 func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io.Writer) (err error) {
@@ -175,9 +175,9 @@ func (l *Lab) openingScreen(ctx context.Context, d *play.Desk) (string, error) {
 		return "", fmt.Errorf("write the task: %w", err)
 	}
 	if play.Hosted(ctx) {
-		return aside.ReplaceAllString(task, "") + l.hostedCommands(), nil
+		return aside().ReplaceAllString(task, "") + l.hostedCommands(), nil
 	}
-	text := aside.ReplaceAllString(task, "") + "\n\n## Commands\n\n"
+	text := aside().ReplaceAllString(task, "") + "\n\n## Commands\n\n"
 	if l.checkQuery() != nil {
 		text += "| `kuberow lab check` | See which criteria you meet so far. |\n"
 	} else if l.isPractice(ctx) {

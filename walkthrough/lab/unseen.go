@@ -2,9 +2,10 @@ package lab
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // unseen maps tables and views that have rows in a running cluster to what a submission lacks for them: see handedIn.
@@ -24,14 +25,14 @@ var unseen = map[string]string{
 }
 
 // sqlToken matches strings and comments whole, so that a word inside one is not taken for a table.
-var sqlToken = regexp.MustCompile(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/|\w+`)
+var sqlToken = lazyregexp.New(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/|\w+`)
 
 // unseenNotes explains why a query that works on the author's cluster may not work on a submission. A table is
 // reported even if no test failed, because a criterion that looks for the absence of a row would always pass.
 func (l *Lab) unseenNotes(failed bool) string {
 	var notes strings.Builder
 	for _, file := range []string{"grade.sql", "check.sql"} {
-		tokens := sqlToken.FindAllString(strings.ToLower(string(l.files[file])), -1)
+		tokens := sqlToken().FindAllString(strings.ToLower(string(l.files[file])), -1)
 		slices.Sort(tokens)
 		tokens = slices.Compact(tokens)
 		for _, token := range tokens {

@@ -5,13 +5,13 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"regexp"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/encryption"
 )
 
 // keyPrefix matches the part of a ciphertext that names the provider and the key.
-var keyPrefix = regexp.MustCompile(`^k8s:enc:([[:graph:]]{1,253}?:){0,3}`)
+var keyPrefix = lazyregexp.New(`^k8s:enc:([[:graph:]]{1,253}?:){0,3}`)
 
 // shortenCiphertexts prepares two versions of a value for comparison. Upstream's encrypted form has no readable
 // fields, so if either version has that form, only the ciphertexts are compared.
@@ -77,5 +77,5 @@ func shortenRow(stored []byte) []byte {
 // The digest shows whether a write changed it.
 func describeCiphertext(value []byte) string {
 	digest := sha256.Sum256(value)
-	return fmt.Sprintf("%s(%x)", keyPrefix.Find(value), digest[:3])
+	return fmt.Sprintf("%s(%x)", keyPrefix().Find(value), digest[:3])
 }

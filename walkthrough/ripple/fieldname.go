@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kuberow/internal/base/fielddiff"
+	"kuberow/internal/base/lazyregexp"
 )
 
 // withoutOnlyItems drops the steps that select the only item of a list, except where the item is the point.
@@ -43,13 +44,13 @@ func itemAt(list []any, i int) any {
 }
 
 type abbreviation struct {
-	pattern *regexp.Regexp
+	pattern func() *regexp.Regexp
 	short   string
 	except  []string // the fields that also exist where the short form would put them
 }
 
 func abbreviate(pattern, short string, except ...string) abbreviation {
-	return abbreviation{regexp.MustCompile(pattern), short, except}
+	return abbreviation{lazyregexp.New(pattern), short, except}
 }
 
 // abbreviations apply in order.
@@ -71,14 +72,14 @@ var abbreviations = []abbreviation{
 func fieldName(path string) string {
 	for _, a := range abbreviations {
 		if a.appliesTo(path) {
-			path = a.pattern.ReplaceAllString(path, a.short)
+			path = a.pattern().ReplaceAllString(path, a.short)
 		}
 	}
 	return path
 }
 
 func (a abbreviation) appliesTo(path string) bool {
-	match := a.pattern.FindStringIndex(path)
+	match := a.pattern().FindStringIndex(path)
 	for _, field := range a.except {
 		if match != nil && strings.HasPrefix(path[match[1]:], field) {
 			return false

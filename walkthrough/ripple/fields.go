@@ -5,10 +5,10 @@ package ripple
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/encryption"
 	"kuberow/internal/redact"
 )
@@ -81,10 +81,10 @@ func byMeaning(fields []Field) []Field {
 		if f.isOwners {
 			n += 200
 		}
-		if number.MatchString(f.Path) {
+		if number().MatchString(f.Path) {
 			n += 10
 		}
-		if f.isMove || incidental.MatchString(f.Path) || strings.HasPrefix(f.Path, "status.") && f.Was == "" && f.Now == "0" {
+		if f.isMove || incidental().MatchString(f.Path) || strings.HasPrefix(f.Path, "status.") && f.Was == "" && f.Now == "0" {
 			n += 50
 		}
 		return n
@@ -111,15 +111,15 @@ func byMeaning(fields []Field) []Field {
 }
 
 // incidental matches the fields that accompany a change of status, but do not say what it was.
-var incidental = regexp.MustCompile(`^status\..*(Time|\]\.(message|reason|type|observedGeneration))$`)
+var incidental = lazyregexp.New(`^status\..*(Time|\]\.(message|reason|type|observedGeneration))$`)
 
 // number is the place of an element that has no name: it says little.
-var number = regexp.MustCompile(`\[\d+\]$`)
+var number = lazyregexp.New(`\[\d+\]$`)
 
 // element divides a path that ends in brackets into the list or map and the key, without the position of a repeated key.
-var element = regexp.MustCompile(`^(.*)\[([^\[\]]+?)(?:#\d+)?\]$`)
+var element = lazyregexp.New(`^(.*)\[([^\[\]]+?)(?:#\d+)?\]$`)
 
-var conditionStatus = regexp.MustCompile(`conditions\[[^]]*\]\.status$`)
+var conditionStatus = lazyregexp.New(`conditions\[[^]]*\]\.status$`)
 
 // words names the field and its values: replicas 2 → 5.
 // What was added or removed is named as a whole: taints + dedicated.
@@ -128,7 +128,7 @@ func (f Field) words() (long, short string) {
 		return "field owners " + orNone(f.Was) + " → " + orNone(f.Now), "field owners changed"
 	}
 	name := fieldName(cmp.Or(f.briefPath, f.Path))
-	condition := conditionStatus.MatchString(f.Path)
+	condition := conditionStatus().MatchString(f.Path)
 	isText := condition || strings.HasSuffix(f.Path, "].value") // even if it is true
 	isHidden := strings.Contains(f.Was+f.Now, redact.Hidden)
 	original := f
@@ -136,15 +136,15 @@ func (f Field) words() (long, short string) {
 	f.Was, f.Now = brief(f.Was), brief(f.Now)
 	switch spec := strings.HasPrefix(f.Path, "spec.") && !isText; {
 	case f.isMove:
-		name = fieldName(element.ReplaceAllString(f.briefPath, "$1"))
+		name = fieldName(element().ReplaceAllString(f.briefPath, "$1"))
 		return name + " reordered", name + " reordered"
 	case f.whole != "" && !condition:
 		return f.wholeWords()
-	case keyPrefix.MatchString(f.Was) && keyPrefix.MatchString(f.Now): // any write changes a ciphertext
+	case keyPrefix().MatchString(f.Was) && keyPrefix().MatchString(f.Now): // any write changes a ciphertext
 		return name + " encrypted again (not compared)", name + " not compared"
-	case f.Was == notEncrypted && keyPrefix.MatchString(f.Now):
+	case f.Was == notEncrypted && keyPrefix().MatchString(f.Now):
 		return name + " encrypted (not compared)", name + " encrypted"
-	case f.Now == notEncrypted && keyPrefix.MatchString(f.Was):
+	case f.Now == notEncrypted && keyPrefix().MatchString(f.Was):
 		return name + " decrypted (not compared)", name + " decrypted"
 	case spec && f.Now == "true" && (f.Was == "" || f.Was == "false"):
 		return name, name
@@ -185,21 +185,21 @@ func (f Field) wholeWords() (long, short string) {
 	}
 	inner := strings.TrimPrefix(f.Path, f.whole)
 	whole := strings.TrimSuffix(f.briefPath, inner)
-	in := element.FindStringSubmatch(whole)
+	in := element().FindStringSubmatch(whole)
 	if in == nil {
 		return fieldName(whole) + verb, fieldName(whole) + verb
 	}
 	list := fieldName(in[1]) + sign
-	if !number.MatchString(whole) {
+	if !number().MatchString(whole) {
 		return list + in[2], list + in[2][strings.LastIndexByte(in[2], '/')+1:]
 	}
 	// An element without a name is known by its content.
-	inner = strings.TrimPrefix(fieldName(position.ReplaceAllString(inner, "")), ".")
+	inner = strings.TrimPrefix(fieldName(position().ReplaceAllString(inner, "")), ".")
 	long = list + strings.TrimSpace(inner+" "+value)
 	return long, long
 }
 
-var position = regexp.MustCompile(`\[\d+\]`)
+var position = lazyregexp.New(`\[\d+\]`)
 
 // hideSecrets replaces the values of Secrets with numbered placeholders, so that those which changed still differ.
 // Compare shows nothing of a Secret that is encrypted in either version.

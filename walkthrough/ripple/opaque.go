@@ -1,18 +1,18 @@
 package ripple
 
-import "regexp"
+import "kuberow/internal/base/lazyregexp"
 
 // shortestOpaque is longer than any name, digest or password, and shorter than an encoded certificate or archive.
 const shortestOpaque = 256
 
-var encodedText = regexp.MustCompile(`[A-Za-z0-9+/=_-]+`)
+var encodedText = lazyregexp.New(`[A-Za-z0-9+/=_-]+`)
 
 // withSizes replaces each long stretch of base64 or hexadecimal digits with its size.
 func withSizes(text, unit string) string {
 	if len(text) < shortestOpaque {
 		return text
 	}
-	return encodedText.ReplaceAllStringFunc(text, func(encoded string) string {
+	return encodedText().ReplaceAllStringFunc(text, func(encoded string) string {
 		if len(encoded) < shortestOpaque {
 			return encoded
 		}

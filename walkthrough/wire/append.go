@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/wire/internal/recording"
 )
@@ -104,13 +104,13 @@ func changeDirectory(recordingPath string) (string, error) {
 	return commandLine([]string{"cd", filepath.ToSlash(path)}) + " && ", nil
 }
 
-var withheldSecret = regexp.MustCompile(`<secret:\d+>`)
+var withheldSecret = lazyregexp.New(`<secret:\d+>`)
 
 // joinWithSecrets does not quote a word for its placeholders, which are replaced before a shell sees them.
 func joinWithSecrets(words []string) string {
 	words = slices.Clone(words)
 	for i, word := range words {
-		if !plainWord.MatchString(withheldSecret.ReplaceAllString(word, "secret")) {
+		if !plainWord().MatchString(withheldSecret().ReplaceAllString(word, "secret")) {
 			words[i] = commandLine([]string{word})
 		}
 	}

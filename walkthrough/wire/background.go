@@ -8,13 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/process"
 	"kuberow/internal/redact"
 	"kuberow/walkthrough/internal/escape"
@@ -133,13 +133,13 @@ func (j *job) take(masks *redact.Masks) (writes []*Exchange, busy bool) {
 }
 
 // routine matches the paths of leader election and Events, which a controller writes on its own schedule.
-var routine = regexp.MustCompile(
+var routine = lazyregexp.New(
 	`^/(api/v1|apis/(events|coordination)\.k8s\.io/\w+)/namespaces/[^/]+/(events|leases)(/[^/]+)?$`)
 
 // collects reports whether a request belongs in the recording.
 func (j *job) collects(e *Exchange) bool {
 	read := e.Method == http.MethodGet || e.Method == http.MethodHead || e.Method == http.MethodOptions
-	return !j.step.Until && !read && !review.MatchString(e.path()) && !routine.MatchString(e.path())
+	return !j.step.Until && !read && !review().MatchString(e.path()) && !routine().MatchString(e.path())
 }
 
 // Began implements Witness.
@@ -149,7 +149,7 @@ func (j *job) Began(e *Exchange) {
 	if j.collects(e) {
 		j.writing++
 	}
-	if !j.paths[e.path()] && !routine.MatchString(e.path()) {
+	if !j.paths[e.path()] && !routine().MatchString(e.path()) {
 		j.paths[e.path()] = true
 		j.newPath = true
 	}

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 	"unicode/utf8"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 )
 
@@ -134,13 +134,13 @@ func readable(uri string) string {
 }
 
 // ids are cut after four characters on a screen, where nobody compares them by eye.
-var ids = regexp.MustCompile(`\b([0-9a-f]{4})[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b|\b([0-9a-fA-F]{4})[0-9a-fA-F]{28,}\b`)
+var ids = lazyregexp.New(`\b([0-9a-f]{4})[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b|\b([0-9a-fA-F]{4})[0-9a-fA-F]{28,}\b`)
 
 func (s *style) ids(text string) string {
 	if s.file || s.whole {
 		return text
 	}
-	return ids.ReplaceAllString(text, "$1$2…")
+	return ids().ReplaceAllString(text, "$1$2…")
 }
 
 // media is how a media type is told: nothing for plain JSON.

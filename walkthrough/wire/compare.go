@@ -4,12 +4,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/yamllimit"
 	"kuberow/walkthrough/ripple"
 )
@@ -90,7 +90,7 @@ func parseEntry(e Entry, strict bool) *spoken {
 	}
 	flush()
 	// Unescaping would turn the plus sign of <rv+1> into a space.
-	s.uri = inOrder(readable(name.ReplaceAllStringFunc(s.uri+query, url.QueryEscape)))
+	s.uri = inOrder(readable(name().ReplaceAllStringFunc(s.uri+query, url.QueryEscape)))
 	return s
 }
 
@@ -98,7 +98,7 @@ func parseEntry(e Entry, strict bool) *spoken {
 func inOrder(uri string) string {
 	path, query, _ := strings.Cut(uri, "?")
 	asked := strings.Split(query, "&")
-	if watchQuery.MatchString(uri) { // client-go chooses a random timeout
+	if watchQuery().MatchString(uri) { // client-go chooses a random timeout
 		asked = slices.DeleteFunc(asked, func(term string) bool { return strings.HasPrefix(term, "timeout") })
 	}
 	for i, one := range asked {
@@ -141,18 +141,18 @@ func (s *spoken) status(text string) {
 }
 
 // sentence is a line that is no field: Deployment web, uid <uid:1>
-var sentence = regexp.MustCompile(`^[A-Z][A-Za-z]*[ ,]`)
+var sentence = lazyregexp.New(`^[A-Z][A-Za-z]*[ ,]`)
 
 // changed is a line such as: metadata.generation: 1 → 2
-var changed = regexp.MustCompile(`^(\S+): (.* → .*)$`)
+var changed = lazyregexp.New(`^(\S+): (.* → .*)$`)
 
 // block reads the lines below one half. Those that are YAML become fields.
 func (s *spoken) block(half string, lines []string) {
 	var object []string
 	for _, line := range lines {
-		if m := changed.FindStringSubmatch(line); m != nil {
+		if m := changed().FindStringSubmatch(line); m != nil {
 			s.fields[half+canonical(m[1])] = m[2]
-		} else if sentence.MatchString(line) || !strings.Contains(line, ":") && !strings.HasPrefix(line, " ") && !strings.HasPrefix(line, "- ") {
+		} else if sentence().MatchString(line) || !strings.Contains(line, ":") && !strings.HasPrefix(line, " ") && !strings.HasPrefix(line, "- ") {
 			s.line(half, line)
 		} else {
 			object = append(object, line)
@@ -184,7 +184,7 @@ func (s *spoken) block(half string, lines []string) {
 // line keeps what is no field. Of several that begin alike each has a quote more.
 func (s *spoken) line(half, line string) {
 	word, _, _ := strings.Cut(line, " ")
-	key := half + `"` + name.ReplaceAllString(word, "<$1>") + `"`
+	key := half + `"` + name().ReplaceAllString(word, "<$1>") + `"`
 	for s.fields[key] != "" {
 		key += `"`
 	}
@@ -234,8 +234,8 @@ func (b *binding) next() { b.was = map[string]string{} }
 // same compares two texts, in which names stand for values. Without b any value will do.
 func same(recorded, now string, b *binding) bool {
 	recorded, now = squeeze(recorded), squeeze(now)
-	r, a := name.FindAllStringSubmatchIndex(recorded, -1), name.FindAllStringSubmatchIndex(now, -1)
-	if len(r) != len(a) || name.ReplaceAllString(recorded, "<>") != name.ReplaceAllString(now, "<>") {
+	r, a := name().FindAllStringSubmatchIndex(recorded, -1), name().FindAllStringSubmatchIndex(now, -1)
+	if len(r) != len(a) || name().ReplaceAllString(recorded, "<>") != name().ReplaceAllString(now, "<>") {
 		return false
 	}
 	for i := range r {
@@ -252,7 +252,7 @@ func same(recorded, now string, b *binding) bool {
 // means notes what a name stands for, and says whether that can be.
 func (b *binding) means(recorded, now string) bool {
 	// Resource versions and times have no number. Their order depends on when controllers write.
-	if name.FindStringSubmatch(recorded)[2] == "" {
+	if name().FindStringSubmatch(recorded)[2] == "" {
 		return true
 	}
 	if b.now[recorded] == "" && b.was[now] == "" {

@@ -2,12 +2,12 @@ package wire
 
 import (
 	"cmp"
-	"regexp"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/wire/internal/recording"
 )
 
-var olderAssertion = regexp.MustCompile(`^ {1,4}([\w./\[\]-]+: [^→]+)$`)
+var olderAssertion = lazyregexp.New(`^ {1,4}([\w./\[\]-]+: [^→]+)$`)
 
 // convert returns what the user wrote in a file of format 1 or 2, and each command's exit status. Only a new
 // file gets format 5, because an older one may rely on its home directory.
@@ -20,7 +20,7 @@ func convert(d *document) (*recording.File, []recording.Assertion, error) {
 		for _, e := range was.Requests {
 			request := parseEntry(e, true)
 			for _, text := range e.Text[responseStart(e.Text):] {
-				if m := olderAssertion.FindStringSubmatch(text); m != nil && !request.isVersion() {
+				if m := olderAssertion().FindStringSubmatch(text); m != nil && !request.isVersion() {
 					a := recording.Assertion{Command: bare.Commands(), Route: request.about(), Text: m[1]}
 					assertions = append(assertions, a)
 				}

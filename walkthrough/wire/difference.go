@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/ripple"
@@ -169,12 +169,12 @@ func (c *comparison) sameNow(recorded, now string) bool {
 	return same(recorded, now, nil)
 }
 
-var index = regexp.MustCompile(`\.(\d+)(\.|$)`)
+var index = lazyregexp.New(`\.(\d+)(\.|$)`)
 
 // differs names the first field that is not as recorded, "" when all are. follows: it is so because of another one, which was told.
 func (c *comparison) differs(m matcher, r, a *spoken) (what string, follows bool) {
 	names := &c.names
-	if !r.isWrite() && name.MatchString(r.path()) { // pairing cannot tell reads of generated names apart
+	if !r.isWrite() && name().MatchString(r.path()) { // pairing cannot tell reads of generated names apart
 		names = nil
 	}
 	for _, path := range m.mismatches(r, a, names) {
@@ -195,7 +195,7 @@ func (c *comparison) differs(m matcher, r, a *spoken) (what string, follows bool
 		if isLine {
 			return fmt.Sprintf("%srecorded %q, now %q%s", strings.Replace(half, "'s ", ": ", 1), was, now, note), false
 		}
-		return screen.Plain(fmt.Sprintf("%s: recorded %s, now %s%s", index.ReplaceAllString(path, "[$1]$2"), was, now, note)), false
+		return screen.Plain(fmt.Sprintf("%s: recorded %s, now %s%s", index().ReplaceAllString(path, "[$1]$2"), was, now, note)), false
 	}
 	return what, follows
 }

@@ -8,11 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 
 	"golang.org/x/tools/txtar"
 
 	"kuberow/internal/base/atomicfile"
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/textfile"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/wire/internal/recording"
@@ -35,7 +35,7 @@ type document struct {
 
 // isNew reports whether the file has neither a format nor recorded results.
 func (d *document) isNew() bool {
-	return d.current == nil && d.file.format == 0 && !expectation.Match(d.archive.Comment)
+	return d.current == nil && d.file.format == 0 && !expectation().Match(d.archive.Comment)
 }
 
 // warnOfKubeconfig is for the formats that forget a change to the kubeconfig. It warns once.
@@ -126,8 +126,8 @@ func readOutline(path string) (*document, error) {
 }
 
 var (
-	outputLine   = regexp.MustCompile(`(?m)^\| .*`)
-	paddedMarker = regexp.MustCompile(`(?m)^(-- .+ --)[ \t]+$`)
+	outputLine   = lazyregexp.New(`(?m)^\| .*`)
+	paddedMarker = lazyregexp.New(`(?m)^(-- .+ --)[ \t]+$`)
 )
 
 func parseDocument(path string, raw []byte) (*document, error) {
@@ -147,7 +147,7 @@ func parseFiltered(path string, raw []byte, filter func(string) string) (*docume
 	}
 	text, err := textfile.Decode(path, archive.Comment)
 	if err != nil && !bytes.Contains(raw, []byte(formatHeader)) { // format 1 stored binary output unescaped
-		text, err = textfile.Decode(path, outputLine.ReplaceAllFunc(archive.Comment, func(line []byte) []byte {
+		text, err = textfile.Decode(path, outputLine().ReplaceAllFunc(archive.Comment, func(line []byte) []byte {
 			return []byte(escape.Text(string(bytes.TrimRight(line, "\r"))))
 		}))
 	}
@@ -155,7 +155,7 @@ func parseFiltered(path string, raw []byte, filter func(string) string) (*docume
 		return nil, err
 	}
 	if bytes.HasPrefix(text, []byte("-- ")) || bytes.Contains(text, []byte("\n-- ")) { // far faster than the pattern
-		text = paddedMarker.ReplaceAll(text, []byte("$1"))
+		text = paddedMarker().ReplaceAll(text, []byte("$1"))
 	}
 	d := &document{path: path, raw: raw, archive: txtar.Parse(text)}
 	d.archive.Files = append(d.archive.Files, archive.Files...)

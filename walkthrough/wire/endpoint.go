@@ -4,11 +4,12 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net"
-	"regexp"
 	"strconv"
 	"strings"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // An endpoint is what a kubeconfig says about a proxy: its password, certificate and ports. One proxy after another can
@@ -66,11 +67,11 @@ func acceptAll(listener net.Listener, handle func(net.Conn)) {
 	}
 }
 
-var loopbackAddress = regexp.MustCompile(`127\.0\.0\.1:\d+`)
+var loopbackAddress = lazyregexp.New(`127\.0\.0\.1:\d+`)
 
 // redirect replaces the addresses of e in a kubeconfig with those of another endpoint for the same servers.
 func (e *endpoint) redirect(kubeconfig []byte, to *endpoint) []byte {
-	return loopbackAddress.ReplaceAllFunc(kubeconfig, func(address []byte) []byte {
+	return loopbackAddress().ReplaceAllFunc(kubeconfig, func(address []byte) []byte {
 		for name, port := range e.ports {
 			if port.address.String() == string(address) {
 				return []byte(to.ports[name].address.String())

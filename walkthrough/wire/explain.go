@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/simulation/addons"
 	"kuberow/walkthrough/internal/escape"
@@ -62,16 +62,16 @@ func (e *commandError) Error() string {
 }
 
 var (
-	hookMessage    = regexp.MustCompile(`(?i)\b(pod|job)( \S+)? failed|status: Failed`)
-	waitFlag       = regexp.MustCompile(`--(timeout|wait)\b|\b(wait|rollout status) `)
-	timeoutMessage = regexp.MustCompile(`(?i)timed out|deadline exceeded|progress deadline|timeout (waiting|expired)`)
+	hookMessage    = lazyregexp.New(`(?i)\b(pod|job)( \S+)? failed|status: Failed`)
+	waitFlag       = lazyregexp.New(`--(timeout|wait)\b|\b(wait|rollout status) `)
+	timeoutMessage = lazyregexp.New(`(?i)timed out|deadline exceeded|progress deadline|timeout (waiting|expired)`)
 )
 
 // timedOut reports whether a command that failed gave up waiting.
 func timedOut(command, output string, exit int) bool {
 	const exitOfTimeout = 124 // the program timeout prints nothing
-	waitedSilently := strings.TrimSpace(output) == "" && waitFlag.MatchString(command)
-	return exit == exitOfTimeout || waitedSilently || timeoutMessage.MatchString(output)
+	waitedSilently := strings.TrimSpace(output) == "" && waitFlag().MatchString(command)
+	return exit == exitOfTimeout || waitedSilently || timeoutMessage().MatchString(output)
 }
 
 // Each remedy is printed only if the facts allow it; see waitRemedy and hookRemedy.
@@ -92,7 +92,7 @@ func (s *session) explainFailure(ctx context.Context, command, output string, ex
 		return "\n" + webhookRemedy
 	case timedOut(command, output, exit):
 		return s.explainWait(ctx)
-	case hookMessage.MatchString(output):
+	case hookMessage().MatchString(output):
 		return s.diagnose(ctx, hookRemedy)
 	}
 	return ""

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/ripple"
 	"kuberow/walkthrough/wire/internal/recording"
 )
@@ -51,10 +51,10 @@ func HasFirstFormat(path string) bool {
 
 const simulationHeader = "# pod-simulation: "
 
-var systemPods = regexp.MustCompile(`^system-pods( add-ons( \S+)?)?$`)
+var systemPods = lazyregexp.New(`^system-pods( add-ons( \S+)?)?$`)
 
 func parseSimulation(mode string) (string, error) {
-	if mode != "full" && mode != "ready" && !systemPods.MatchString(mode) {
+	if mode != "full" && mode != "ready" && !systemPods().MatchString(mode) {
 		return "", fmt.Errorf("invalid pod-simulation %q; must be full or ready, or else system-pods", mode)
 	}
 	return mode, nil
@@ -110,7 +110,7 @@ func withExplicitNulls(v any) any {
 	return v
 }
 
-var listIndex = regexp.MustCompile(`\[\d+\]`)
+var listIndex = lazyregexp.New(`\[\d+\]`)
 
 // requestedChanges returns the changes to fields that the request names.
 // Any other change since the client last saw the object may be a controller's.
@@ -120,10 +120,10 @@ func requestedChanges(r *reading, before, after any) []ripple.Field {
 	}
 	requested := map[string]bool{}
 	for path := range ripple.Flatten(byIndex, plain(withExplicitNulls(r.asked))) {
-		requested[listIndex.ReplaceAllString(path, "")] = true
+		requested[listIndex().ReplaceAllString(path, "")] = true
 	}
 	return slices.DeleteFunc(changes(before, after), func(f ripple.Field) bool {
-		return !requested[listIndex.ReplaceAllString(f.Path, "")]
+		return !requested[listIndex().ReplaceAllString(f.Path, "")]
 	})
 }
 
@@ -147,14 +147,14 @@ func (n *Names) exchange(lines []string, s style) []string {
 
 // buildInfo matches the fields of /version that differ between builds of one release, as JSON, YAML, Go and
 // Python print them.
-var buildInfo = regexp.MustCompile(
+var buildInfo = lazyregexp.New(
 	`(?i)\b((?:go_?version|git_?commit|git_?tree_?state|build_?date|compiler|platform)["']?: ?)` +
 		`(?:"[^"]*"|'[^']*'|[^\s,}]+)|\bgo1\.\d+\.\d+`)
 
 func maskBuildInfo(lines []string) []string {
 	masked := make([]string, len(lines))
 	for i, line := range lines {
-		masked[i] = buildInfo.ReplaceAllString(line, "$1<build>")
+		masked[i] = buildInfo().ReplaceAllString(line, "$1<build>")
 	}
 	return masked
 }

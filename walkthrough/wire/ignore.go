@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // An ignoreRule is a line of a recording that excludes something from the comparison:
@@ -26,7 +28,7 @@ type ignoreRule struct {
 
 type ignoreRules []ignoreRule
 
-var requestPattern = regexp.MustCompile(`^(GET|HEAD|OPTIONS|POST|PUT|PATCH|DELETE|\*) [/*][^ ?]*$`)
+var requestPattern = lazyregexp.New(`^(GET|HEAD|OPTIONS|POST|PUT|PATCH|DELETE|\*) [/*][^ ?]*$`)
 
 func parseIgnore(line string) (rule ignoreRule, err error) {
 	text, _, _ := strings.Cut(line, " # ")
@@ -52,7 +54,7 @@ func parseIgnore(line string) (rule ignoreRule, err error) {
 }
 
 func compileRequest(pattern string) (*regexp.Regexp, error) {
-	if !requestPattern.MatchString(pattern) {
+	if !requestPattern().MatchString(pattern) {
 		return nil, fmt.Errorf(`expected a method and a path without a query, such as "POST */events", got %q`, pattern)
 	}
 	return compileGlob(pattern, "")
@@ -60,7 +62,7 @@ func compileRequest(pattern string) (*regexp.Regexp, error) {
 
 // generalize masks text and drops the numbers of its placeholders, which differ between a file and a run.
 // It is applied to both patterns and subjects, so a rule can be copied from a recording or from the screen.
-func generalize(text string) string { return name.ReplaceAllString(new(Names).Replace(text), "<$1>") }
+func generalize(text string) string { return name().ReplaceAllString(new(Names).Replace(text), "<$1>") }
 
 func compileGlob(glob, suffix string) (*regexp.Regexp, error) {
 	quoted := regexp.QuoteMeta(generalize(glob))

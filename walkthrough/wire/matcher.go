@@ -66,7 +66,7 @@ func sameBodyField(recorded, sent *spoken, key string, b *binding) bool {
 			return false
 		}
 		// Masking adjusts the spaces after a placeholder, and quoted keys are summary lines. Elsewhere space is data.
-		return was == now || name.MatchString(was) || strings.Contains(key, `"`)
+		return was == now || name().MatchString(was) || strings.Contains(key, `"`)
 	case was == "{}" || was == "[]": // the children are reported, or ignored, under their own keys
 		return sent.hasChildren(key)
 	case now == "{}" || now == "[]":

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // The one normaliser: what differs from run to run is replaced by a name in
@@ -35,7 +37,7 @@ type Names struct {
 // NewNames counts on where a text ends.
 func NewNames(text string) *Names {
 	n := &Names{numbers: map[string]map[string]int{}, last: map[string]int{}}
-	for _, m := range name.FindAllStringSubmatch(text, -1) {
+	for _, m := range name().FindAllStringSubmatch(text, -1) {
 		number, _ := strconv.Atoi(m[2])
 		n.last[m[1]] = max(n.last[m[1]], number)
 	}
@@ -43,7 +45,7 @@ func NewNames(text string) *Names {
 }
 
 // name is what stands for a value: its class, and a number, or the distance from the first.
-var name = regexp.MustCompile(`<([a-zA-Z]+)(?::(\d+)|\+(\d+)s?)?>`)
+var name = lazyregexp.New(`<([a-zA-Z]+)(?::(\d+)|\+(\d+)s?)?>`)
 
 var numbered = map[string]bool{"uid": true, "ip": true, "suffix": true}
 
@@ -126,11 +128,11 @@ var rules = sync.OnceValue(func() []rule {
 
 // age is apart from the rules: Go has no look-behind, and words such as "8d" in
 // the middle of a name must stay.
-var age = regexp.MustCompile(`(?m)(^|[ \t(])((?:\d{1,2}m|\d+[shdy]){1,2}|<invalid>|<unknown>)($|[ \t)\n])`)
+var age = lazyregexp.New(`(?m)(^|[ \t(])((?:\d{1,2}m|\d+[shdy]){1,2}|<invalid>|<unknown>)($|[ \t)\n])`)
 
 // selectors are the terms of a selector in a query. Clients build them from a
 // map, in no certain order.
-var selectors = regexp.MustCompile(`fieldSelector=[^& ]+%2C[^& ]+`)
+var selectors = lazyregexp.New(`fieldSelector=[^& ]+%2C[^& ]+`)
 
 func sortTerms(query string) string {
 	name, terms, _ := strings.Cut(query, "=")
@@ -141,15 +143,15 @@ func sortTerms(query string) string {
 
 // Replace makes two runs of one command comparable.
 func (n *Names) Replace(text string) string {
-	text = n.replaceKeepingColumns(n.replaceExceptAges(text), rule{age, "$1<age>$3"})
-	return n.replaceKeepingColumns(text, rule{age, "$1<age>$3"}) // neighbours share a space
+	text = n.replaceKeepingColumns(n.replaceExceptAges(text), rule{age(), "$1<age>$3"})
+	return n.replaceKeepingColumns(text, rule{age(), "$1<age>$3"}) // neighbours share a space
 }
 
 func (n *Names) replaceExceptAges(text string) string {
 	for _, r := range rules() {
 		text = n.replaceKeepingColumns(text, r)
 	}
-	return selectors.ReplaceAllStringFunc(text, sortTerms)
+	return selectors().ReplaceAllStringFunc(text, sortTerms)
 }
 
 // reveal replaces numbered UIDs, addresses and suffixes with their values. Secrets stay masked.
@@ -164,7 +166,7 @@ func (n *Names) reveal(text string) string {
 
 // named is what a match becomes: the text that the rule keeps of it, around the name.
 func (n *Names) named(match, expanded string) string {
-	at := name.FindStringSubmatchIndex(expanded)
+	at := name().FindStringSubmatchIndex(expanded)
 	if at == nil {
 		return expanded
 	}

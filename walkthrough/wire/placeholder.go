@@ -1,6 +1,10 @@
 package wire
 
-import "regexp"
+import (
+	"regexp"
+
+	"kuberow/internal/base/lazyregexp"
+)
 
 // In a command, {} stands for the proxy's URL, but it is also an empty object in JSON and YAML. It is replaced only
 // where data is unlikely: at the start of a URL with a path, or as the value of a flag that names a server.
@@ -12,16 +16,16 @@ const (
 
 var (
 	// The URL may be the value of a flag or variable. A quote that follows JSON's or YAML's punctuation starts data.
-	urlStart   = regexp.MustCompile(`((?:^|(?:^|[^:,\s])[\s(;|&]+)(?:(?:--?[\w-]+|[A-Z_]+)=)?["']?)\{\}(["']?/)`)
-	flagValue  = regexp.MustCompile(`(` + wordStart + serverFlag + `(?:=|\s+)["']?)\{\}(["']?(?:$|[\s);|&]))`)
-	flagAlone  = regexp.MustCompile(`^` + serverFlag + `$`)
-	bareBraces = regexp.MustCompile(`([\s=]"?)\{\}`)
+	urlStart   = lazyregexp.New(`((?:^|(?:^|[^:,\s])[\s(;|&]+)(?:(?:--?[\w-]+|[A-Z_]+)=)?["']?)\{\}(["']?/)`)
+	flagValue  = lazyregexp.New(`(` + wordStart + serverFlag + `(?:=|\s+)["']?)\{\}(["']?(?:$|[\s);|&]))`)
+	flagAlone  = lazyregexp.New(`^` + serverFlag + `$`)
+	bareBraces = lazyregexp.New(`([\s=]"?)\{\}`)
 )
 
 // expandLine replaces the placeholders in a shell command, or in an argument, which may be one.
 func expandLine(line, url string) string {
 	// flagValue runs twice, because a match consumes the space with which the next one begins.
-	for _, placeholder := range []*regexp.Regexp{urlStart, flagValue, flagValue} {
+	for _, placeholder := range []*regexp.Regexp{urlStart(), flagValue(), flagValue()} {
 		line = placeholder.ReplaceAllString(line, "${1}"+url+"${2}")
 	}
 	return line
@@ -30,7 +34,7 @@ func expandLine(line, url string) string {
 // expandArgs replaces the placeholders in a command's arguments.
 func expandArgs(args []string, url string) {
 	for i := 1; i < len(args); i++ {
-		if args[i] == "{}" && flagAlone.MatchString(args[i-1]) {
+		if args[i] == "{}" && flagAlone().MatchString(args[i-1]) {
 			args[i] = url
 		} else {
 			args[i] = expandLine(args[i], url)
@@ -39,4 +43,4 @@ func expandArgs(args []string, url string) {
 }
 
 // expandBare replaces any {} that starts a word or a value, as recordings of earlier releases may expect.
-func expandBare(line, url string) string { return bareBraces.ReplaceAllString(line, "${1}"+url) }
+func expandBare(line, url string) string { return bareBraces().ReplaceAllString(line, "${1}"+url) }

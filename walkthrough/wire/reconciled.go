@@ -25,7 +25,7 @@ func (s *spoken) succeeded() bool    { return strings.HasPrefix(s.fields[statusK
 func (s *spoken) stale() bool        { return s.fields[statusKey] == "409" || s.fields[statusKey] == "404" }
 
 // content identifies a request regardless of times, versions and other placeholders.
-func (s *spoken) content() string { return name.ReplaceAllString(s.requestText(), "<$1>") }
+func (s *spoken) content() string { return name().ReplaceAllString(s.requestText(), "<$1>") }
 
 // isControllerWatch reports whether a request that was sent is a watch by a client other than kubectl.
 func (s *spoken) isControllerWatch() bool {

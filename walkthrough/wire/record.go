@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/wire/internal/recording"
 )
@@ -135,7 +135,7 @@ func (r *Recording) withholdOutput(out io.Writer) {
 }
 
 // hint matches kuberow's own warnings, which another server would not send.
-var hint = regexp.MustCompile(`(?m)^Warning: kuberow: .*\n`)
+var hint = lazyregexp.New(`(?m)^Warning: kuberow: .*\n`)
 
 // printed gives the lines of what the command printed, without secrets. Where an answer about Secrets could not be read, nobody knows
 // which lines hold one: then there are none.
@@ -146,7 +146,7 @@ func (s *Screen) printed(output string) []string {
 		}
 	}
 	s.teller.masks.LearnOutput(output)
-	if output = strings.TrimRight(s.teller.masks.Text(hint.ReplaceAllString(output, "")), "\n"); output == "" {
+	if output = strings.TrimRight(s.teller.masks.Text(hint().ReplaceAllString(output, "")), "\n"); output == "" {
 		return nil
 	}
 	return strings.Split(output, "\n")
@@ -176,7 +176,7 @@ func (n *Names) lines(text []string) []string {
 }
 
 // plainWord wants no quotes.
-var plainWord = regexp.MustCompile(`^[\w@%+=:,./{}-]+$`)
+var plainWord = lazyregexp.New(`^[\w@%+=:,./{}-]+$`)
 
 // commandLine is how a shell takes these words.
 func commandLine(words []string) string {
@@ -186,7 +186,7 @@ func commandLine(words []string) string {
 		if err != nil { // it rejects a tab, which is literal between single quotes
 			quoted = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 		}
-		if !plainWord.MatchString(word) {
+		if !plainWord().MatchString(word) {
 			words[i] = quoted
 		}
 	}

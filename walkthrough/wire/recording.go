@@ -64,8 +64,8 @@ func (r *Recording) behavior(numbered bool) string {
 		return ""
 	}
 	mask := func(text string) string {
-		return name.ReplaceAllStringFunc(text, func(placeholder string) string {
-			if m := name.FindStringSubmatch(placeholder); !numbered || m[2] == "" {
+		return name().ReplaceAllStringFunc(text, func(placeholder string) string {
+			if m := name().FindStringSubmatch(placeholder); !numbered || m[2] == "" {
 				return "<" + m[1] + ">"
 			}
 			return placeholder

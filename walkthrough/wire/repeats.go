@@ -2,15 +2,16 @@ package wire
 
 import (
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // How often a client polls or retries depends on the speed of the machine, so only its last attempt counts.
 
 // review matches the POST requests that ask a question and store nothing.
-var review = regexp.MustCompile(`/apis/(authentication|authorization)\.k8s\.io/.*reviews$`)
+var review = lazyregexp.New(`/apis/(authentication|authorization)\.k8s\.io/.*reviews$`)
 
 // isWrite reports whether the request can change something. Over WebSocket, exec and attach are GET requests.
 func (s *spoken) isWrite() bool {
@@ -18,12 +19,12 @@ func (s *spoken) isWrite() bool {
 	case http.MethodGet, http.MethodHead, http.MethodOptions:
 		return s.fields["upgrades to"] != ""
 	}
-	return !strings.HasSuffix(s.path(), "reviews") || !review.MatchString(s.path())
+	return !strings.HasSuffix(s.path(), "reviews") || !review().MatchString(s.path())
 }
 
-var watchQuery = regexp.MustCompile(`[?&]watch=(1|[Tt]rue)(&|$)`)
+var watchQuery = lazyregexp.New(`[?&]watch=(1|[Tt]rue)(&|$)`)
 
-func (s *spoken) isWatch() bool { return s.method == http.MethodGet && watchQuery.MatchString(s.uri) }
+func (s *spoken) isWatch() bool { return s.method == http.MethodGet && watchQuery().MatchString(s.uri) }
 
 // requestText identifies a request by its method, URI, headers and body.
 func (s *spoken) requestText() string {
@@ -88,7 +89,7 @@ func withoutDeletionWaits(sent []*spoken) (kept []*spoken) {
 }
 
 // rolloutProgress matches what kubectl rollout status prints for each intermediate state that it happens to see.
-var rolloutProgress = regexp.MustCompile(
+var rolloutProgress = lazyregexp.New(
 	`^[Ww]aiting for (deployment|daemon set|statefulset|partitioned roll out|\d+ pods) .*\.\.\.$`)
 
 // stableOutput removes from a command's output what would differ in the next run.
@@ -99,5 +100,5 @@ func stableOutput(lines []string, requests []*spoken) []string {
 	if slices.ContainsFunc(requests, func(s *spoken) bool { return s.polled }) {
 		lines = slices.Compact(lines)
 	}
-	return slices.DeleteFunc(lines, rolloutProgress.MatchString)
+	return slices.DeleteFunc(lines, rolloutProgress().MatchString)
 }

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"time"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/redact"
 	"kuberow/walkthrough/ripple"
@@ -56,7 +56,7 @@ type Replay struct {
 const patienceOfStep = 5 * time.Minute
 
 // expectation matches a line that states what a command does.
-var expectation = regexp.MustCompile(`(?m)^[>|?] `)
+var expectation = lazyregexp.New(`(?m)^[>|?] `)
 
 // forFile returns a copy with the settings and none of the state.
 func (p *Replay) forFile() *Replay {

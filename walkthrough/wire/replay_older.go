@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/ripple"
 )
 
@@ -67,7 +67,7 @@ func (p *Replay) olderFile(ctx context.Context, d *document) (same bool, err err
 	hasRules := len(p.file.ignore) > 0 ||
 		slices.ContainsFunc(p.file.Steps, func(s *Step) bool { return len(s.ignore) > 0 })
 	checksWrites := hasRules && (p.Strict || p.file.format >= strictFormat)
-	if !expectation.Match(d.archive.Comment) && !checksWrites {
+	if !expectation().Match(d.archive.Comment) && !checksWrites {
 		return false, fmt.Errorf("%s has commands but no recorded results; run kuberow replay --update %s", path, path)
 	}
 	if same = len(p.compare.differences) == 0; same {
@@ -78,7 +78,7 @@ func (p *Replay) olderFile(ctx context.Context, d *document) (same bool, err err
 	return same, nil
 }
 
-var minorVersion = regexp.MustCompile(`GitVersion:"v(1\.\d+)|Client Version: v(1\.\d+)`)
+var minorVersion = lazyregexp.New(`GitVersion:"v(1\.\d+)|Client Version: v(1\.\d+)`)
 
 // version finds which of a file's recordings holds, by the kubectl that is there.
 func (p *Replay) version(ctx context.Context) (string, error) {
@@ -87,7 +87,7 @@ func (p *Replay) version(ctx context.Context) (string, error) {
 	}
 	p.shell.Env = p.Env
 	out, _, err := p.shell.Run(ctx, "kubectl version --client")
-	m := minorVersion.FindStringSubmatch(out)
+	m := minorVersion().FindStringSubmatch(out)
 	if err != nil || m == nil {
 		return "", fmt.Errorf("get the kubectl version: %w", cmp.Or(err, fmt.Errorf("unexpected output %q", out)))
 	}
@@ -98,7 +98,7 @@ func (p *Replay) version(ctx context.Context) (string, error) {
 		strings.Join(p.file.Versions, ", "), m[1], m[2])
 }
 
-var madeUp = regexp.MustCompile(`<secret:?(\d*)>`)
+var madeUp = lazyregexp.New(`<secret:?(\d*)>`)
 
 // outcome is what the command of a "$" line did.
 type outcome struct {
@@ -143,7 +143,7 @@ func (p *Replay) newScreen(command string) *Screen {
 func (p *Replay) step(ctx context.Context, step *Step, version string) (*outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
 	defer cancel()
-	command := madeUp.ReplaceAllString(step.Command, "made-up-secret-$1")
+	command := madeUp().ReplaceAllString(step.Command, "made-up-secret-$1")
 	screen := p.newScreen(command)
 	if command, ok := backgroundCommand(command); ok {
 		j, err := p.startJob(step, command)

@@ -2,14 +2,15 @@ package clusterenv
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 const seeManual = "\nSee kuberow docs environment."
 
 // namespaceSymptom matches the errors of sudo, pkexec, snaps, Podman, SSH and rm that the mount causes.
-var namespaceSymptom = regexp.MustCompile(`owned by uid|uid is not 0|setuid|snap-confine|newuidmap|` +
+var namespaceSymptom = lazyregexp.New(`owned by uid|uid is not 0|setuid|snap-confine|newuidmap|` +
 	`Bad owner or permissions|\.kube\b.*resource busy|cross-device.*\.kube`)
 
 // Advice returns a note for a command that has failed, or "" if nothing points to the Home as the cause.
@@ -21,7 +22,7 @@ func (h *Home) Advice(output string) string {
 		return h.privateAdvice()
 	case h.links != nil:
 		return h.linksAdvice(output)
-	case namespaceSymptom.MatchString(output):
+	case namespaceSymptom().MatchString(output):
 		return "Note: commands run in a namespace that hides ~/.kube, where programs such as sudo do not work.\n" +
 			"To hide it in another way, set " + ModeVariable + "=" + h.fallback + "." + seeManual
 	}

@@ -8,7 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 const kubeDir = ".kube"
@@ -53,13 +54,13 @@ func (h *Home) ChangedKubeconfig() string {
 	defer h.mu.Unlock()
 	path := filepath.Join(h.dir, kubeDir, "config")
 	config := readSmallFile(path)
-	if bytes.Equal(config, h.config) || !bytes.Contains(config, serverLine.Find(h.config)) {
+	if bytes.Equal(config, h.config) || !bytes.Contains(config, serverLine().Find(h.config)) {
 		return ""
 	}
 	return path
 }
 
-var serverLine = regexp.MustCompile(`server: \S+`)
+var serverLine = lazyregexp.New(`server: \S+`)
 
 // keepForeignConfig renames a config for another server, which a command may have moved here, so that it is not discarded.
 func (h *Home) keepForeignConfig() {
@@ -69,7 +70,7 @@ func (h *Home) keepForeignConfig() {
 	}
 	defer root.Close()
 	const name = kubeDir + "/config"
-	if config, _ := root.ReadFile(name); len(config) > 0 && !bytes.Contains(config, serverLine.Find(h.config)) {
+	if config, _ := root.ReadFile(name); len(config) > 0 && !bytes.Contains(config, serverLine().Find(h.config)) {
 		_ = root.Rename(name, fmt.Sprintf("%s-%.4x", name, sha256.Sum256(config))) // a command may just have removed it
 	}
 }

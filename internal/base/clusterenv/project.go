@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // checkProject rejects commands that reach their own project through ~. A script that saves ~/app/chart and then deletes
@@ -35,11 +36,11 @@ func (p place) checkProject(s scripts) error {
 
 func isBelow(path, dir string) bool { return strings.HasPrefix(path, dir+string(filepath.Separator)) }
 
-var homePath = regexp.MustCompile(`(?:~|\$HOME|\$\{HOME\})"?/([^\s"';|&<>():*$]+)`)
+var homePath = lazyregexp.New(`(?:~|\$HOME|\$\{HOME\})"?/([^\s"';|&<>():*$]+)`)
 
 // namedPaths returns the files in the user's home directory that a text names through ~, apart from those in ~/.kube.
 func (p place) namedPaths(text string) (names []string) {
-	for _, m := range homePath.FindAllStringSubmatch(text, -1) {
+	for _, m := range homePath().FindAllStringSubmatch(text, -1) {
 		top, _, _ := strings.Cut(m[1], "/")
 		if !isPrivate(top) && !isDisposable(m[1]) && p.userHas(m[1]) {
 			names = append(names, m[1])

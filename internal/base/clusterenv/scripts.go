@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A command cannot leave a user namespace, and cannot safely run twice. So whether it needs the fallback has to be
@@ -33,20 +35,20 @@ type scripts struct {
 }
 
 var (
-	scriptWord = regexp.MustCompile(`[\pL\pN_~$./+{}-]+`)
-	quotedText = regexp.MustCompile(`"([^"\n]+)"|'([^'\n]+)'`)
-	comment    = regexp.MustCompile(`(?m)(^|[ \t])#([^!\n].*)?$`)
-	scriptName = regexp.MustCompile(`\.(\w*sh|bats|py|rb|pl|[cm]?js|mk)$|[Mm]akefile$|package\.json$`)
+	scriptWord = lazyregexp.New(`[\pL\pN_~$./+{}-]+`)
+	quotedText = lazyregexp.New(`"([^"\n]+)"|'([^'\n]+)'`)
+	comment    = lazyregexp.New(`(?m)(^|[ \t])#([^!\n].*)?$`)
+	scriptName = lazyregexp.New(`\.(\w*sh|bats|py|rb|pl|[cm]?js|mk)$|[Mm]akefile$|package\.json$`)
 	// firstWord matches a word that is run, rather than one that is an argument.
-	firstWord = regexp.MustCompile("(?m)(?:^|[;|&(`]|:-|sh -\\w*c [\"']?)[ \t@!]*" + prefixWords + `([\w./-]+)`)
+	firstWord = lazyregexp.New("(?m)(?:^|[;|&(`]|:-|sh -\\w*c [\"']?)[ \t@!]*" + prefixWords + `([\w./-]+)`)
 	// printedText matches what a script prints without passing it to another command.
-	printedText  = regexp.MustCompile("(?m)\\b(?:echo|printf) [^;|&>(`\\n]*(;|&|>&|$)")
-	assignment   = regexp.MustCompile(`(\w+)=["']?([^\s"';]+)`)
-	changesDir   = regexp.MustCompile(`(?:\bcd| -C) +"?([^\s"';|&)]+)`)
-	kubeVariable = regexp.MustCompile(`(?m)(\w+)=\S*/\.kube/?($|[\s"';}])`)
+	printedText  = lazyregexp.New("(?m)\\b(?:echo|printf) [^;|&>(`\\n]*(;|&|>&|$)")
+	assignment   = lazyregexp.New(`(\w+)=["']?([^\s"';]+)`)
+	changesDir   = lazyregexp.New(`(?:\bcd| -C) +"?([^\s"';|&)]+)`)
+	kubeVariable = lazyregexp.New(`(?m)(\w+)=\S*/\.kube/?($|[\s"';}])`)
 	// homeEntry matches a path that ends directly in the home directory.
-	homeEntry     = regexp.MustCompile(`(?m)(?:~|\$HOME|\$\{HOME\})"?/([^\s/"';|&<>():]+)/?(?:$|[\s"';|&<>():])`)
-	copyCommand   = regexp.MustCompile(`\b(cp|mv|tar|rsync)\s[^;|&\n]*`)
+	homeEntry     = lazyregexp.New(`(?m)(?:~|\$HOME|\$\{HOME\})"?/([^\s/"';|&<>():]+)/?(?:$|[\s"';|&<>():])`)
+	copyCommand   = lazyregexp.New(`\b(cp|mv|tar|rsync)\s[^;|&\n]*`)
 	needPrivilege = []string{"sudo", "doas", "pkexec", "podman", "buildah"} // the last two run newuidmap
 )
 
@@ -67,7 +69,7 @@ func readScripts(env []string, commands Commands) scripts {
 	queue := []script{{commands.Dir, strings.Join(commands.Lines, "\n")}}
 	seen := map[string]bool{}
 	for i := 0; i < len(queue) && i < maxScripts; i++ {
-		text := printedText.ReplaceAllString(comment.ReplaceAllString(queue[i].text, ""), "$1")
+		text := printedText().ReplaceAllString(comment().ReplaceAllString(queue[i].text, ""), "$1")
 		s.text += text + "\n"
 		for _, path := range s.namedFiles(queue[i].dir, text) {
 			if seen[path] {
@@ -75,7 +77,7 @@ func readScripts(env []string, commands Commands) scripts {
 			}
 			seen[path] = true
 			content := readSmallFile(path)
-			if bytes.HasPrefix(content, []byte("#!")) || content != nil && scriptName.MatchString(path) {
+			if bytes.HasPrefix(content, []byte("#!")) || content != nil && scriptName().MatchString(path) {
 				queue = append(queue, script{filepath.Dir(path), string(content)})
 			}
 		}
@@ -85,18 +87,18 @@ func readScripts(env []string, commands Commands) scripts {
 
 // namedFiles returns the paths that a script in dir may run.
 func (s scripts) namedFiles(dir, text string) (paths []string) {
-	words := scriptWord.FindAllString(text, -1)
-	for _, m := range quotedText.FindAllStringSubmatch(text, -1) {
+	words := scriptWord().FindAllString(text, -1)
+	for _, m := range quotedText().FindAllStringSubmatch(text, -1) {
 		words = append(words, m[1]+m[2])
 	}
-	for _, m := range firstWord.FindAllStringSubmatch(text, -1) {
+	for _, m := range firstWord().FindAllStringSubmatch(text, -1) {
 		paths = append(paths, s.program(m[1]))
 		if name, found := taskFiles[m[1]]; found {
 			words = append(words, name)
 		}
 	}
 	dirs := []string{dir}
-	for _, m := range changesDir.FindAllStringSubmatch(text, -1) {
+	for _, m := range changesDir().FindAllStringSubmatch(text, -1) {
 		dirs = append(dirs, s.file(m[1]))
 	}
 	slices.Sort(words)
@@ -140,10 +142,10 @@ func (s scripts) obstacle(keepsPrivileges bool) error {
 		return errors.New("they remove or rename ~/.kube")
 	}
 	programs := []string{"helm", "kubectl"} // which compiled programs run too
-	for _, m := range firstWord.FindAllStringSubmatch(s.text, -1) {
+	for _, m := range firstWord().FindAllStringSubmatch(s.text, -1) {
 		programs = append(programs, m[1])
 	}
-	for _, word := range scriptWord.FindAllString(s.text, -1) {
+	for _, word := range scriptWord().FindAllString(s.text, -1) {
 		if slices.Contains(needPrivilege, filepath.Base(word)) {
 			programs = append(programs, word)
 		}
@@ -166,7 +168,7 @@ func (s scripts) obstacle(keepsPrivileges bool) error {
 
 func (s scripts) removesKube() bool {
 	path := `(\S*/)?\.kube`
-	for _, m := range kubeVariable.FindAllStringSubmatch(s.text, -1) {
+	for _, m := range kubeVariable().FindAllStringSubmatch(s.text, -1) {
 		path += `|\$\{?` + m[1] + `\}?`
 	}
 	return regexp.MustCompile(`(?m)\b(rm|rmdir|mv)( +-\S+)* +"?(` + path + `)/?"?($|[\s';|&)])`).MatchString(s.text)
@@ -174,7 +176,7 @@ func (s scripts) removesKube() bool {
 
 // namedEntries returns the entries of the home directory that a text names as a whole.
 func namedEntries(text string) (names []string) {
-	for _, m := range homeEntry.FindAllStringSubmatch(text, -1) {
+	for _, m := range homeEntry().FindAllStringSubmatch(text, -1) {
 		if !isPrivate(m[1]) && strings.Trim(m[1], ".") != "" {
 			names = append(names, m[1])
 		}
@@ -188,11 +190,11 @@ func (s scripts) copiedEntries() (names []string) {
 	expand := func(text string) string {
 		return os.Expand(text, func(name string) string { return cmp.Or(values[name], lookup(s.env, name)) })
 	}
-	for _, m := range assignment.FindAllStringSubmatch(s.text, -1) {
+	for _, m := range assignment().FindAllStringSubmatch(s.text, -1) {
 		values[m[1]] = expand(m[2])
 	}
-	for _, command := range copyCommand.FindAllString(s.text, -1) {
-		names = slices.Concat(names, namedEntries(expand(command)), scriptWord.FindAllString(command, -1))
+	for _, command := range copyCommand().FindAllString(s.text, -1) {
+		names = slices.Concat(names, namedEntries(expand(command)), scriptWord().FindAllString(command, -1))
 	}
 	return names
 }

@@ -3,8 +3,9 @@ package endstate
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A Difference concerns one field of an object, or with an empty Field all of it.
@@ -64,12 +65,12 @@ func compareObject(name string, a, b object) (all []Difference) {
 	return all
 }
 
-var plainItem = regexp.MustCompile(`^(status\..*)\[\d+\]$`)
+var plainItem = lazyregexp.New(`^(status\..*)\[\d+\]$`)
 
 // onlyReordered reports whether a field is in a status's list of plain values that has the expected items in another
 // order. Operators list such things as their members in the order of a cache, which is random.
 func onlyReordered(field string, want, got fields) bool {
-	match := plainItem.FindStringSubmatch(field)
+	match := plainItem().FindStringSubmatch(field)
 	if match == nil || want[field] == nil || got[field] == nil {
 		return false
 	}

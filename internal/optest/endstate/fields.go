@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/json"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // fields maps paths, such as spec.ports[http].port, to a string, an int64, a float64, a bool or a symbol.
@@ -34,25 +35,25 @@ const ConflictAnnotation = "kuberow.dev/conflict"
 
 var (
 	// bookkeeping fields count or copy writes, so they differ after a harmless retry.
-	bookkeeping = regexp.MustCompile(
+	bookkeeping = lazyregexp.New(
 		`^(apiVersion|kind|metadata\.(name|namespace|uid|generation|creationTimestamp))$|` +
 			`annotations\[(deployment\.kubernetes\.io/revision(-history)?|deprecated\.daemonset\.template\.generation|` +
 			`kubectl\.kubernetes\.io/last-applied-configuration|` + ConflictAnnotation + `)\]$`)
 
 	// These mean the same whether they are empty or missing, and that depends on how a client encodes them.
-	sameIfEmpty = regexp.MustCompile(`^status$|\.lastProbeTime$|` +
+	sameIfEmpty = lazyregexp.New(`^status$|\.lastProbeTime$|` +
 		`(^|\.)metadata\.(annotations|labels|finalizers|ownerReferences|creationTimestamp)$`)
 
 	// When a pod is scheduled, admission copies these from its node.
-	topologyLabel = regexp.MustCompile(`^metadata\.labels\[topology\.kubernetes\.io/(zone|region)\]$`)
+	topologyLabel = lazyregexp.New(`^metadata\.labels\[topology\.kubernetes\.io/(zone|region)\]$`)
 
 	// Kubernetes gives the order of these lists no meaning.
-	unordered = regexp.MustCompile(
+	unordered = lazyregexp.New(
 		`\.(conditions|finalizers|ownerReferences|volumes|volumeMounts|volumeDevices|imagePullSecrets|ports)$`)
 )
 
 func isBookkeeping(resource, field string) bool {
-	return bookkeeping.MatchString(field) || resource == "controllerrevisions" && field == "revision"
+	return bookkeeping().MatchString(field) || resource == "controllerrevisions" && field == "revision"
 }
 
 func inStatus(field string) bool { return isBelow(field, "status") }
@@ -98,7 +99,7 @@ func (f *flattener) add(at string, value any) {
 }
 
 func (f *flattener) addEmpty(at string, empty symbol) {
-	if !sameIfEmpty.MatchString(at) {
+	if !sameIfEmpty().MatchString(at) {
 		f.fields[at] = empty
 	}
 }
@@ -129,7 +130,7 @@ func (f *flattener) addList(at string, list []any) {
 		f.addEmpty(at, emptyList)
 		return
 	}
-	if unordered.MatchString(at) {
+	if unordered().MatchString(at) {
 		slices.SortStableFunc(list, f.compareValues)
 	}
 	names := itemNames(list)
@@ -145,7 +146,7 @@ func (f *flattener) addList(at string, list []any) {
 		f.add(at+"["+label+"]", list[i])
 	}
 	// In a status, named items are listed as they were observed.
-	if len(list) > 1 && !unordered.MatchString(at) && !inStatus(at) {
+	if len(list) > 1 && !unordered().MatchString(at) && !inStatus(at) {
 		f.fields[at+orderField] = strings.Join(labels, ", ")
 	}
 }
@@ -201,7 +202,7 @@ func (f *flattener) scalar(at string, value any) any {
 	if !ok {
 		return value
 	}
-	if topologyLabel.MatchString(at) && f.generated.scheduled[f.life.uid()] {
+	if topologyLabel().MatchString(at) && f.generated.scheduled[f.life.uid()] {
 		return assigned
 	}
 	text = f.mask(text)

@@ -4,9 +4,10 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Placeholders for what the server generated.
@@ -19,8 +20,8 @@ const (
 const tokenVolume = "kube-api-access-" // the prefix that the ServiceAccount admission plugin uses
 
 var (
-	timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d)?`)
-	suffix    = regexp.MustCompile(`^[bcdfghjklmnpqrstvwxz2456789]{5}$`) // that the server adds to a prefix
+	timestamp = lazyregexp.New(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d)?`)
+	suffix    = lazyregexp.New(`^[bcdfghjklmnpqrstvwxz2456789]{5}$`) // that the server adds to a prefix
 )
 
 // generated holds the values that the server or the clock produced in one run. The first write that contains a value
@@ -51,7 +52,7 @@ func setOnce[K comparable, V any](m map[K]V, key K, value V) {
 func (v *Version) hasGeneratedName() bool {
 	prefix := v.metadata.GenerateName
 	rest, found := strings.CutPrefix(v.metadata.Name, prefix[:min(len(prefix), 58)])
-	return prefix != "" && found && suffix.MatchString(rest)
+	return prefix != "" && found && suffix().MatchString(rest)
 }
 
 // learn ignores decoding errors, because a custom resource may share its name with a built-in one.
@@ -110,7 +111,7 @@ func (g *generated) learnPod(v *Version) {
 	}
 	_ = json.Unmarshal(v.Value, &pod)
 	for _, volume := range pod.Spec.Volumes {
-		if rest, found := strings.CutPrefix(volume.Name, tokenVolume); found && suffix.MatchString(rest) {
+		if rest, found := strings.CutPrefix(volume.Name, tokenVolume); found && suffix().MatchString(rest) {
 			g.words[volume.Name] = tokenVolume + "*"
 		}
 	}

@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/yamllimit"
 )
 
@@ -81,12 +81,12 @@ func (g *Golden) Add(checkpoints Checkpoints, ignored func(string) bool) {
 	}
 }
 
-var stageSuffix = regexp.MustCompile(` \((` + beforeCleanup + `|` + beforeNamespace + `)\)`)
+var stageSuffix = lazyregexp.New(` \((` + beforeCleanup + `|` + beforeNamespace + `)\)`)
 
 // unstage moves the stage from the name of an object to the text, so that one pattern ignores it at every stage.
 func unstage(differences []Difference) []Difference {
 	for i, d := range differences {
-		if suffix := stageSuffix.FindString(d.Object); suffix != "" {
+		if suffix := stageSuffix().FindString(d.Object); suffix != "" {
 			differences[i].Object = strings.Replace(d.Object, suffix, "", 1)
 			differences[i].Text += suffix
 		}
@@ -106,12 +106,12 @@ func (g *Golden) Compare(got *Golden) (differences, unknown []Difference) {
 	return unstage(slices.DeleteFunc(differences, isNewerJobLabel)), unstage(unknown)
 }
 
-var generatedJobLabel = regexp.MustCompile(
+var generatedJobLabel = lazyregexp.New(
 	`^metadata\.labels(\.|\[batch\.kubernetes\.io/)(job-name|controller-uid)\]?$`)
 
 // isNewerJobLabel reports whether a file only lacks a label that earlier releases did not generate for every Job.
 func isNewerJobLabel(d Difference) bool {
-	return d.want == nil && resourceOf(d.Object) == "jobs" && generatedJobLabel.MatchString(d.Field)
+	return d.want == nil && resourceOf(d.Object) == "jobs" && generatedJobLabel().MatchString(d.Field)
 }
 
 // Marshal returns the text of the file.
@@ -147,10 +147,10 @@ func (s symbol) MarshalJSON() ([]byte, error) {
 	return []byte(s), nil
 }
 
-var currentFormatLine = regexp.MustCompile(fmt.Sprintf(`(?m)^%s: *["']?%d\b`, formatKey, currentFormat))
+var currentFormatLine = lazyregexp.New(fmt.Sprintf(`(?m)^%s: *["']?%d\b`, formatKey, currentFormat))
 
 // HasLinkedHome returns [Golden.LinkedHome] even for a text that does not parse, such as one with a merge conflict.
-func HasLinkedHome(text []byte) bool { return !currentFormatLine.Match(text) }
+func HasLinkedHome(text []byte) bool { return !currentFormatLine().Match(text) }
 
 // ParseGolden reads a file of any format.
 func ParseGolden(text []byte) (*Golden, error) {

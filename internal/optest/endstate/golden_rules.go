@@ -93,7 +93,7 @@ type evidence struct {
 }
 
 func (g *Golden) evidenceFor(at place) evidence {
-	stage := stageSuffix.FindString(at.object)
+	stage := stageSuffix().FindString(at.object)
 	e := evidence{place: place{strings.TrimSuffix(at.object, stage), at.field}}
 	for _, ref := range g.references[stage] {
 		for _, run := range ref.samplers() {
@@ -165,5 +165,5 @@ func (g *Golden) isOlderHash(d Difference) bool {
 		return false
 	}
 	hadIt := func(s sample) bool { return s.shown == got && s.rawHash == want }
-	return tokenPlaceholder.MatchString(got) || slices.ContainsFunc(g.evidenceFor(at).samples, hadIt)
+	return tokenPlaceholder().MatchString(got) || slices.ContainsFunc(g.evidenceFor(at).samples, hadIt)
 }

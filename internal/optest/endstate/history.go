@@ -65,7 +65,7 @@ func (v *Version) decode() error {
 		return err
 	}
 	if v.resource() != "customresourcedefinitions" { // too large to search
-		v.timestamps = timestamp.FindAllString(string(v.Value), -1)
+		v.timestamps = timestamp().FindAllString(string(v.Value), -1)
 	}
 	if slices.Contains(workloads, v.resource()) {
 		var spec struct{ Template json.RawMessage }

@@ -2,9 +2,10 @@ package endstate
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"sync"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A golden file of the first format cannot be converted, because it lacks too much. Each clean run is instead described
@@ -15,11 +16,11 @@ import (
 
 var (
 	// The server adds these whatever a client sends, so their absence from a file hides nothing.
-	implied = regexp.MustCompile(`\[` + tokenVolume + `|(ontainers\[[^\]]*\]\.resources|spec\.securityContext|` +
+	implied = lazyregexp.New(`\[` + tokenVolume + `|(ontainers\[[^\]]*\]\.resources|spec\.securityContext|` +
 		`emplate\.metadata|^spec\.podSelector|^status\.loadBalancer|\.lastState|Statuses\[[^\]]*\]\.resources)$`)
 
 	// An empty rule or selector matches everything, whereas a missing one matches nothing.
-	matchesAll = regexp.MustCompile(`(\[\d+\]|[sS]elector)$`)
+	matchesAll = lazyregexp.New(`(\[\d+\]|[sS]elector)$`)
 )
 
 func compareLegacy(file objects, got *Golden) (differences, unknown []Difference) {
@@ -34,7 +35,7 @@ func compareLegacy(file objects, got *Golden) (differences, unknown []Difference
 	for _, name := range slices.Sorted(maps.Keys(got.objects)) {
 		if got.objects[name].fields()[deletedField] != nil {
 			unknown = append(unknown, Difference{Object: name, Text: "deleted"})
-		} else if stageSuffix.MatchString(name) {
+		} else if stageSuffix().MatchString(name) {
 			unknown = append(unknown, Difference{Object: name, Text: "exists"})
 		}
 	}
@@ -142,7 +143,7 @@ func unrecorded(run, recorded objects) (all []Difference) {
 			value := values[field]
 			if v, ok := value.(*inexact); ok && v.hidden != nil {
 				value = v.hidden
-			} else if kept[field] != nil || implied.MatchString(field) {
+			} else if kept[field] != nil || implied().MatchString(field) {
 				continue
 			}
 			all = append(all, Difference{Object: name, Field: field, Text: show(value), got: value})
@@ -155,7 +156,7 @@ func unrecorded(run, recorded objects) (all []Difference) {
 func emptyRulesFirst(unknown []Difference) []Difference {
 	var rules, others []Difference
 	for _, d := range unknown {
-		if d.got == emptyObject && matchesAll.MatchString(d.Field) {
+		if d.got == emptyObject && matchesAll().MatchString(d.Field) {
 			d.Text += ", which the file cannot tell from unset"
 			rules = append(rules, d)
 		} else {

@@ -116,7 +116,7 @@ func (f *legacyFlattener) add(at string, value any) {
 }
 
 func (f *legacyFlattener) addEmpty(at string, empty symbol) {
-	if f.fields[at] == nil && !sameIfEmpty.MatchString(at) {
+	if f.fields[at] == nil && !sameIfEmpty().MatchString(at) {
 		f.fields[at] = empty
 	}
 }
@@ -140,7 +140,7 @@ func (f *legacyFlattener) addList(at string, list []any) {
 	}
 	if at == "metadata.finalizers" {
 		slices.SortFunc(list, func(a, b any) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
-	} else if f.sortLists && unordered.MatchString(at) {
+	} else if f.sortLists && unordered().MatchString(at) {
 		slices.SortStableFunc(list, f.exact.compareValues)
 	}
 	names := f.itemNames(list)

@@ -6,15 +6,17 @@ import (
 	"math"
 	"regexp"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // The first format of golden files chooses placeholders by a value's looks or a field's name, and not by its origin.
 // It therefore hides some constants, and records some values that the server generates anew for each test.
 
 var (
-	uuid = regexp.MustCompile(`<uid of deleted [^>]*>+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+	uuid = lazyregexp.New(`<uid of deleted [^>]*>+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
-	assignedByName = regexp.MustCompile(
+	assignedByName = lazyregexp.New(
 		`(\.(clusterIP|podIP|hostIP|ip|nodePort|healthCheckNodePort|nodeName|containerID)|` +
 			`\.clusterIPs\[\d+\]|/selected-node\])$`)
 
@@ -27,7 +29,7 @@ var (
 
 // blur replaces values by their looks.
 func blur(text string) string {
-	return timestamp.ReplaceAllString(uuid.ReplaceAllString(text, "<uid>"), anyTime)
+	return timestamp().ReplaceAllString(uuid().ReplaceAllString(text, "<uid>"), anyTime)
 }
 
 // An inexact value is one that a file of the first format does not determine.
@@ -55,9 +57,9 @@ func (f *legacyFlattener) scalar(at string, value any) any {
 	switch {
 	case strings.HasSuffix(at, ".observedGeneration"):
 		return exact
-	case assignedByName.MatchString(at) && value != "None":
+	case assignedByName().MatchString(at) && value != "None":
 		return recordedAs(assigned, exact)
-	case exact == assigned && (!isText || topologyLabel.MatchString(at)): // a copied node port, or a node's zone
+	case exact == assigned && (!isText || topologyLabel().MatchString(at)): // a copied node port, or a node's zone
 		return &inexact{recorded: value, accepts: func(any) bool { return true }}
 	case !isText:
 		return recordedAs(rounded(value), exact)

@@ -2,8 +2,9 @@ package endstate
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Changes compares one run before and after a restart of the operator. Unlike a comparison between runs, that shows a
@@ -59,7 +60,7 @@ func (s *Snapshot) isReplaceablePod(l *life) bool {
 }
 
 // reading matches a counter, a Unix time, or a time of day in any format.
-var reading = regexp.MustCompile(`^"?[\d.e+]+"?$|\d\d:\d\d`)
+var reading = lazyregexp.New(`^"?[\d.e+]+"?$|\d\d:\d\d`)
 
 // mayChange reports whether a restart may change a field. It must be one that differs between the clean runs, and that
 // reports on the operator's work and does not configure anything.
@@ -77,7 +78,7 @@ func (ref *Reference) mayChange(d Difference, earlier *view, old, now *life) boo
 	if !inStatus(d.Field) && !isBelow(d.Field, "metadata.annotations") {
 		return false
 	}
-	if d.want == nil || d.got == nil || reading.MatchString(show(d.want)) && reading.MatchString(show(d.got)) {
+	if d.want == nil || d.got == nil || reading().MatchString(show(d.want)) && reading().MatchString(show(d.got)) {
 		return true
 	}
 	// A value that changed before the restart too, such as the ID of the last reconcile, was never meant to last.

@@ -3,18 +3,19 @@ package endstate
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Nothing identifies objects, keys and items whose names or order are random. The rules for values that vary therefore
 // apply to a place, which pools them.
 
-var keyNumber = regexp.MustCompile(`([>*])#\d+`)
+var keyNumber = lazyregexp.New(`([>*])#\d+`)
 
 func placeOf(object, field string) place {
-	field = plainItem.ReplaceAllString(field, "$1[*]")
-	return place{unnumbered(object), keyNumber.ReplaceAllString(field, "$1")}
+	field = plainItem().ReplaceAllString(field, "$1[*]")
+	return place{unnumbered(object), keyNumber().ReplaceAllString(field, "$1")}
 }
 
 func (at place) String() string { return at.object + " " + at.field }

@@ -5,8 +5,9 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Findings and golden files get published, so they have only a hash of each value of a Secret.
@@ -16,7 +17,7 @@ const (
 	tokenType  = "kubernetes.io/service-account-token"
 )
 
-var tokenPlaceholder = regexp.MustCompile(`^<token of [^ ]+>$`)
+var tokenPlaceholder = lazyregexp.New(`^<token of [^ ]+>$`)
 
 func hash(text string) string { return fmt.Sprintf("%s%.6x>", hashPrefix, sha256.Sum256([]byte(text))) }
 
@@ -38,7 +39,7 @@ func (f *flattener) secret(at, encoded string) string {
 		encoded = base64.StdEncoding.EncodeToString([]byte(value.text))
 	}
 	f.secrets[at] = value
-	if tokenPlaceholder.MatchString(value.text) {
+	if tokenPlaceholder().MatchString(value.text) {
 		return value.text
 	}
 	return hash(encoded)
@@ -53,7 +54,7 @@ func (g *generated) learnSecret(v *Version) {
 	}
 	_ = json.Unmarshal(v.Value, &secret)
 	for _, value := range secret.Data {
-		for _, text := range timestamp.FindAllString(string(value), -1) {
+		for _, text := range timestamp().FindAllString(string(value), -1) {
 			setOnce(g.clock, text, fromClock(text, v))
 		}
 	}

@@ -48,7 +48,7 @@ func rolledByOperator(versions []*Version) bool {
 func (ref *Reference) Overwritten(before, after *Snapshot) (all []Difference) {
 	run := newSampler(after.view(ref.random))
 	for _, v := range ref.variations {
-		mayChange := isBelow(v.field, "metadata") || inStatus(v.field) && !v.lasting || derived.MatchString(v.field)
+		mayChange := isBelow(v.field, "metadata") || inStatus(v.field) && !v.lasting || derived().MatchString(v.field)
 		lost := func(now *life) bool {
 			old := before.byUID[now.uid()]
 			rolls := now.last().template != nil && isBelow(v.field, templateField)

@@ -3,10 +3,10 @@ package endstate
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -30,7 +30,7 @@ type copied struct {
 }
 
 // derived matches the names of fields that are computed from a random value, and rightly change with their other input.
-var derived = regexp.MustCompile(`(?i)(hash|checksum|digest|revision|version)(es|s)?\]?$|\[checksum/`)
+var derived = lazyregexp.New(`(?i)(hash|checksum|digest|revision|version)(es|s)?\]?$|\[checksum/`)
 
 func (ref *Reference) samplers() (all []*sampler) {
 	for _, v := range ref.views {
@@ -167,7 +167,7 @@ func (ref *Reference) variationDifferences(run *sampler) (all []Difference) {
 			}
 		}
 		// A retry may rightly repeat a report.
-		mustLast := v.lasting && !v.reports() && !derived.MatchString(v.field)
+		mustLast := v.lasting && !v.reports() && !derived().MatchString(v.field)
 		if mustLast && !misfit[v.place] && v.regenerated(run) {
 			all = append(all, v.difference(overwritten))
 		}

@@ -91,7 +91,7 @@ func (v *view) nameOf(l *life) string {
 }
 
 func (v *view) mask(text string) string {
-	return timestamp.ReplaceAllStringFunc(v.words.replace(text), func(found string) string {
+	return timestamp().ReplaceAllStringFunc(v.words.replace(text), func(found string) string {
 		if v.generated.clock[found] {
 			return anyTime
 		}

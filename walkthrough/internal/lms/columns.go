@@ -3,9 +3,10 @@ package lms
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A role is what a column holds.
@@ -84,10 +85,10 @@ func findHeader(blank sheet, text string) (*Gradebook, error) {
 
 // pointsSuffix is what Blackboard and Brightspace add: "[Total Pts: 20 Score] |1234", which is translated, and
 // "Points Grade <Numeric MaxPoints:20>".
-var pointsSuffix = regexp.MustCompile(`(?i)\s*(\[Total Pts:[^\]]*\]|\[[^\[\]]*\]\s*\|\d+| Points Grade\s*(<.*>)?)$`)
+var pointsSuffix = lazyregexp.New(`(?i)\s*(\[Total Pts:[^\]]*\]|\[[^\[\]]*\]\s*\|\d+| Points Grade\s*(<.*>)?)$`)
 
 // statedMaximum finds the maximum in that suffix.
-var statedMaximum = regexp.MustCompile(`(?i)(?:Max[ _]?Points: ?|\[[^\[\]:]+: )(\d+(?:[.,]\d+)?)`)
+var statedMaximum = lazyregexp.New(`(?i)(?:Max[ _]?Points: ?|\[[^\[\]:]+: )(\d+(?:[.,]\d+)?)`)
 
 // columnsWhere returns the columns that match and do not identify students.
 func (g *Gradebook) columnsWhere(matches func(heading string, r role) bool) (found []int) {
@@ -104,7 +105,7 @@ func (g *Gradebook) columnsNamed(name string) []int {
 		return exact
 	}
 	return g.withPoints(g.columnsWhere(func(h string, _ role) bool {
-		return h != "" && splitHeading(pointsSuffix.ReplaceAllString(h, "")).names(name)
+		return h != "" && splitHeading(pointsSuffix().ReplaceAllString(h, "")).names(name)
 	}))
 }
 

@@ -4,10 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Gradebook is an exported table with one row per student, and one column to fill in.
@@ -68,7 +69,7 @@ func read(raw []byte) (*Gradebook, error) {
 	return g, g.readStudents()
 }
 
-var summary = regexp.MustCompile(`(?i)^(totals?|average):?$`)
+var summary = lazyregexp.New(`(?i)^(totals?|average):?$`)
 
 func (g *Gradebook) readStudents() error {
 	for i := g.header + 1; i < len(g.rows); i++ {
@@ -78,7 +79,7 @@ func (g *Gradebook) readStudents() error {
 		case r.value(0) == "Points" && r.value(1) == "" && len(g.students) == 0: // Google Classroom
 			g.possible = i
 		case r.value(0) == "Date" && r.value(1) == "" && len(g.students) == 0:
-		case len(s.keys) == 0, summary.MatchString(r.value(0)), slices.Equal(r.cells, g.rows[g.header].cells):
+		case len(s.keys) == 0, summary().MatchString(r.value(0)), slices.Equal(r.cells, g.rows[g.header].cells):
 		case r.value(len(g.roles)) != "":
 			return fmt.Errorf("row %d has more cells than the header; quote values that contain %q", i+1, g.separator)
 		default:
@@ -145,11 +146,11 @@ func (r *Report) warn(format string, args ...any) {
 }
 
 // placeholder is what Blackboard exports for an attempt without a grade. The grade of an earlier one may follow.
-var placeholder = regexp.MustCompile(`(?i)^(?:Needs (?:Grading|Marking)|In Progress) ?(?:\((.*)\))?$`)
+var placeholder = lazyregexp.New(`(?i)^(?:Needs (?:Grading|Marking)|In Progress) ?(?:\((.*)\))?$`)
 
 // enter keeps text such as Canvas's EX (excused). Moodle exports a missing grade as a dash.
 func (g *Gradebook) enter(s *student, score Score, text string, report *Report) (entered bool) {
-	old := placeholder.ReplaceAllString(g.rows[s.row].value(g.column), "$1")
+	old := placeholder().ReplaceAllString(g.rows[s.row].value(g.column), "$1")
 	switch points, err := number(old); {
 	case old == "" || old == "-", old == "0" && s.ids[github] != "": // GitHub Classroom has no empty cells
 	case err != nil, score.Absent && points != 0:
@@ -185,12 +186,12 @@ func (g *Gradebook) checkDisplay(report *Report) {
 	if g.possible > 0 && g.rows[g.possible].value(g.column) == "(read only)" {
 		report.warn("the column %q is read-only in Canvas; choose an assignment's column", report.Column)
 	}
-	if m := displayedAs.FindStringSubmatch(report.Column); m != nil {
+	if m := displayedAs().FindStringSubmatch(report.Column); m != nil {
 		report.warn("Blackboard shows this column as %s, but it now holds points; display it as Score", m[1])
 	}
 }
 
-var displayedAs = regexp.MustCompile(`\[Total Pts: [\d.,]+ (Percentage|Letter|Complete/Incomplete)\]`)
+var displayedAs = lazyregexp.New(`\[Total Pts: [\d.,]+ (Percentage|Letter|Complete/Incomplete)\]`)
 
 // Maximum returns the highest score that the gradebook states for the column, or 0.
 func (g *Gradebook) Maximum() float64 {
@@ -198,7 +199,7 @@ func (g *Gradebook) Maximum() float64 {
 	if g.possible > 0 {
 		stated = g.rows[g.possible].value(g.column)
 	}
-	if m := statedMaximum.FindStringSubmatch(pointsSuffix.FindString(g.rows[g.header].value(g.column))); m != nil {
+	if m := statedMaximum().FindStringSubmatch(pointsSuffix().FindString(g.rows[g.header].value(g.column))); m != nil {
 		stated = m[1]
 	}
 	if points, err := number(stated); err == nil && points > 0 && !math.IsInf(points, 0) && !g.added {
@@ -212,14 +213,14 @@ func number(text string) (float64, error) {
 }
 
 // decimal excludes three digits after the mark, which may be thousands.
-var decimal = regexp.MustCompile(`^\d+([.,])(\d\d?|\d{4,})$`)
+var decimal = lazyregexp.New(`^\d+([.,])(\d\d?|\d{4,})$`)
 
 // numberFormat uses the file's usual decimal mark. Without examples, semicolons imply a decimal comma.
 func (g *Gradebook) numberFormat() func(float64) string {
 	count := map[string]int{}
 	for _, r := range g.rows[g.header+1:] {
 		for i := range r.cells {
-			if m := decimal.FindStringSubmatch(r.value(i)); m != nil {
+			if m := decimal().FindStringSubmatch(r.value(i)); m != nil {
 				count[m[1]]++
 			}
 		}

@@ -1,10 +1,11 @@
 package lms
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // heading is an assignment's name with what an LMS adds to it: "Assignment: repair (Real)", or "repair (1234)".
@@ -18,19 +19,19 @@ type heading struct {
 }
 
 var (
-	headingSuffix = regexp.MustCompile(`^(.*?)\s*[(（]([^()（）]*)[)）]$`)
-	headingKind   = regexp.MustCompile(`^([\pL\pM\pZ'’-]+?)\pZ?[:：]\pZ?(.*)$`)
+	headingSuffix = lazyregexp.New(`^(.*?)\s*[(（]([^()（）]*)[)）]$`)
+	headingKind   = lazyregexp.New(`^([\pL\pM\pZ'’-]+?)\pZ?[:：]\pZ?(.*)$`)
 )
 
 func splitHeading(text string) heading {
 	h := heading{whole: text, stem: text, name: text}
-	if match := headingSuffix.FindStringSubmatch(text); match != nil {
+	if match := headingSuffix().FindStringSubmatch(text); match != nil {
 		h.stem = match[1]
 		h.name = match[1]
 		h.suffix = match[2]
 	}
 	// Several words are a kind only in Moodle's form. "Reading quiz: repair" is the teacher's name for something else.
-	if match := headingKind.FindStringSubmatch(h.stem); match != nil {
+	if match := headingKind().FindStringSubmatch(h.stem); match != nil {
 		if h.namesDisplay() || !strings.ContainsFunc(match[1], unicode.IsSpace) {
 			h.kind = match[1]
 			h.name = match[2]

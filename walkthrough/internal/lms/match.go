@@ -2,13 +2,14 @@ package lms
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A student is a row of the gradebook.
@@ -22,8 +23,8 @@ type student struct {
 }
 
 var (
-	email         = regexp.MustCompile(`[^\s<>(),;:"@]+@[^\s<>(),;:"@]+`)
-	participantID = regexp.MustCompile(`^(\pL\D{3,})(\d+)$`)
+	email         = lazyregexp.New(`[^\s<>(),;:"@]+@[^\s<>(),;:"@]+`)
+	participantID = lazyregexp.New(`^(\pL\D{3,})(\d+)$`)
 )
 
 // fold drops case, accents, spaces and punctuation. The vowel signs of other scripts are not accents, and stay.
@@ -38,7 +39,7 @@ func fold(text string) string {
 
 // key returns the email address in text, or else the folded text.
 func key(text string) string {
-	if address := email.FindString(text); address != "" {
+	if address := email().FindString(text); address != "" {
 		return strings.ToLower(address)
 	}
 	return fold(text)
@@ -85,7 +86,7 @@ func (g *Gradebook) studentAt(index int) *student {
 			for _, name := range r.readings(i) {
 				s.addName(name)
 			}
-		case role >= account, role == other && email.FindString(value) == value:
+		case role >= account, role == other && email().FindString(value) == value:
 			value = strings.TrimSuffix(value, ".0") // an ID that was saved as a decimal number
 			s.addAccount(value)
 			if role == participant { // a roster of GitHub Classroom may have names
@@ -110,7 +111,7 @@ func (g *Gradebook) readID(s *student, column int, value string) {
 	header := g.rows[g.header]
 	isID := fold(header.value(column)) == "id"
 	worksheet := g.roles[column] == participant || isID && slices.Contains(g.roles, maximum)
-	if m := participantID.FindStringSubmatch(value); m != nil && worksheet {
+	if m := participantID().FindStringSubmatch(value); m != nil && worksheet {
 		s.ids[moodle] = m[2]
 	}
 	if heading := fold(header.value(column)); heading == "username" || heading == "benutzername" {

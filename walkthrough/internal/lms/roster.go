@@ -3,10 +3,11 @@ package lms
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Person is a student as a gradebook lists them. Only Name is never empty.
@@ -65,9 +66,9 @@ const (
 )
 
 var (
-	noValue = regexp.MustCompile(`(?i)^(-+|–|—|\?|#?n/a|null|none|nan|hidden)$`)
-	hashed  = regexp.MustCompile(`^[0-9a-f]{32,}$`)
-	rounded = regexp.MustCompile(`^\d[.,]\d+[eE]\+\d+$`)
+	noValue = lazyregexp.New(`(?i)^(-+|–|—|\?|#?n/a|null|none|nan|hidden)$`)
+	hashed  = lazyregexp.New(`^[0-9a-f]{32,}$`)
+	rounded = lazyregexp.New(`^\d[.,]\d+[eE]\+\d+$`)
 )
 
 // cleanValue returns a cell without what spreadsheets and Brightspace put around it.
@@ -83,7 +84,7 @@ func cleanValue(r row, column int) string {
 func (g *Gradebook) accountIn(r row, headings string) string {
 	for heading := range strings.FieldsSeq(headings) {
 		column := slices.IndexFunc(g.rows[g.header].cells, func(cell string) bool { return fold(cell) == heading })
-		if value := cleanValue(r, column); value != "" && !noValue.MatchString(value) {
+		if value := cleanValue(r, column); value != "" && !noValue().MatchString(value) {
 			return strings.TrimSuffix(strings.TrimLeft(value, "#'"), ".0")
 		}
 	}
@@ -97,7 +98,7 @@ func (g *Gradebook) personIn(r row) Person {
 		p.Name = strings.TrimSpace(value(firstName) + " " + cmp.Or(value(lastName), p.Name))
 	}
 	for i, role := range g.roles {
-		address := email.FindString(strings.TrimPrefix(cleanValue(r, i), "#"))
+		address := email().FindString(strings.TrimPrefix(cleanValue(r, i), "#"))
 		if role >= account && address != "" && (p.Email == "" || p.Email == p.Login) {
 			p.Email = address
 		}
@@ -149,7 +150,7 @@ const maxRosterRows = 5000
 // isCanvasTestStudent recognizes the account behind Canvas's Student View, whose login is a hash.
 func isCanvasTestStudent(p Person) bool {
 	named := p.Name == "Student, Test" || p.Name == "Test Student"
-	return named && hashed.MatchString(p.Login)
+	return named && hashed().MatchString(p.Login)
 }
 
 func (g *Gradebook) checkRosterRow(s *student) error {
@@ -166,7 +167,7 @@ func (g *Gradebook) checkRosterRow(s *student) error {
 			return fmt.Errorf("is not Unicode, so %q may be misread; choose the encoding, or save it as CSV UTF-8", value)
 		case earlier != "" && earlier != value:
 			return fmt.Errorf("has %q and %q in two columns named %q; delete one column", earlier, value, heading)
-		case strings.Contains(fold(heading), "mail") && !email.MatchString(value) && !noValue.MatchString(value):
+		case strings.Contains(fold(heading), "mail") && !email().MatchString(value) && !noValue().MatchString(value):
 			return fmt.Errorf("has %q in the column %q, which is not an email address", value, heading)
 		}
 		seen[fold(heading)] = value
@@ -176,7 +177,7 @@ func (g *Gradebook) checkRosterRow(s *student) error {
 	fromGitHub := slices.ContainsFunc(g.rows[g.header].cells, func(cell string) bool { return fold(cell) == "githubid" })
 	mayBeANote := !fromGitHub && fold(strings.Join(r.cells, "")) == fold(r.value(0))
 	switch {
-	case rounded.MatchString(s.person.Number):
+	case rounded().MatchString(s.person.Number):
 		return fmt.Errorf("has the ID %s, which a spreadsheet has rounded; export the file again", s.person.Number)
 	case mayBeANote && !hasAccount(s) && slices.ContainsFunc(g.students, hasAccount):
 		return fmt.Errorf("(%q) has no email address, login or ID, unlike the others; add one, or delete the row",

@@ -3,8 +3,9 @@
 package lms
 
 import (
-	"regexp"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Uploader is the account that uploaded a file, according to the file's name in a download.
@@ -25,37 +26,37 @@ const (
 )
 
 var (
-	moodleName = regexp.MustCompile(`^([^_]+)_(\d+)_assignsubmission_`)  // full name, participant ID
-	canvasName = regexp.MustCompile(`^([^\s_]+)_((?i)LATE_)?(\d+)_\d+_`) // lastfirst, user ID, attachment ID
+	moodleName = lazyregexp.New(`^([^_]+)_(\d+)_assignsubmission_`)  // full name, participant ID
+	canvasName = lazyregexp.New(`^([^\s_]+)_((?i)LATE_)?(\d+)_\d+_`) // lastfirst, user ID, attachment ID
 
 	// The assignment and the username can both contain underscores, so together they are the ID.
-	blackboardName = regexp.MustCompile(`^(.+?_[^_]+)_attempt_\d{4}(?:-\d\d){5}_`)
+	blackboardName = lazyregexp.New(`^(.+?_[^_]+)_attempt_\d{4}(?:-\d\d){5}_`)
 	// User ID, assignment ID, a name that may begin with the username, and a date in the teacher's language
-	brightspaceName = regexp.MustCompile(`^(\d+)-\d+ - (.+?) ?- [^-]*\d{4}`)
+	brightspaceName = lazyregexp.New(`^(\d+)-\d+ - (.+?) ?- [^-]*\d{4}`)
 	// A folder: last name, first name, login and user ID
-	iliasName = regexp.MustCompile(`(?:^|/)[^_/]+_[^_/]+_([^/]+)_(\d+)/`)
+	iliasName = lazyregexp.New(`(?:^|/)[^_/]+_[^_/]+_([^/]+)_(\d+)/`)
 )
 
 // UploaderOf parses a slash-separated path within a download. It returns the zero value for other paths.
 // The outermost match counts, because the student chose the names below it.
 func UploaderOf(path string) Uploader {
 	for part := range strings.SplitSeq(path, "/") {
-		if m := brightspaceName.FindStringSubmatch(part); m != nil {
+		if m := brightspaceName().FindStringSubmatch(part); m != nil {
 			return Uploader{System: brightspace, Name: m[2], ID: m[1]}
 		}
-		if m := moodleName.FindStringSubmatch(part); m != nil {
+		if m := moodleName().FindStringSubmatch(part); m != nil {
 			return Uploader{System: moodle, Name: m[1], ID: m[2]}
 		}
 		// Blackboard's week_1_4711_attempt_DATE begins as a file of Canvas does.
-		if m := canvasName.FindStringSubmatch(part); m != nil && !strings.HasPrefix(part[len(m[0]):], "attempt_2") {
+		if m := canvasName().FindStringSubmatch(part); m != nil && !strings.HasPrefix(part[len(m[0]):], "attempt_2") {
 			return Uploader{System: canvas, Name: m[1], ID: m[3], Late: m[2] != ""}
 		}
-		if m := blackboardName.FindStringSubmatch(part); m != nil {
+		if m := blackboardName().FindStringSubmatch(part); m != nil {
 			return Uploader{System: blackboard, Name: m[1][strings.LastIndex(m[1], "_")+1:], ID: m[1]}
 		}
 	}
 	// This comes last, because a teacher's own folder can have the same shape.
-	if m := iliasName.FindStringSubmatch(path); m != nil {
+	if m := iliasName().FindStringSubmatch(path); m != nil {
 		return Uploader{System: ilias, Name: m[1], ID: m[2]}
 	}
 	return Uploader{}

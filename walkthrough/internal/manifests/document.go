@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"regexp"
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/textfile"
 	"kuberow/internal/base/yamllimit"
 )
@@ -28,7 +28,7 @@ func decodeText(raw []byte) []byte {
 	return bytes.ToValidUTF8(raw, []byte("\uFFFD"))
 }
 
-var separator = regexp.MustCompile(`(?m)^---(\s|$)`)
+var separator = lazyregexp.New(`(?m)^---(\s|$)`)
 
 // documents omits the empty ones.
 func documents(text []byte) (all []document) {
@@ -37,7 +37,7 @@ func documents(text []byte) (all []document) {
 	}
 	start := 0
 	lines := 0
-	for _, next := range append(separator.FindAllIndex(text, -1), []int{len(text)}) {
+	for _, next := range append(separator().FindAllIndex(text, -1), []int{len(text)}) {
 		d := yamlDocument(text[start:next[0]], lines)
 		if d.value != nil || d.err != nil {
 			all = append(all, d)

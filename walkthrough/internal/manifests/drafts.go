@@ -2,12 +2,13 @@ package manifests
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A draft is the definition of an object that the cluster did not get.
@@ -21,27 +22,27 @@ type draft struct {
 }
 
 var (
-	kindLine = regexp.MustCompile(`(?m)^\W?kind["']?\s*:\s*["']?(\w+)`)
-	nameLine = regexp.MustCompile(`(?s)metadata["']?\s*:.*?\bname["']?\s*:[ \t"']*([^\r\n"',}#]*\}*)`)
+	kindLine = lazyregexp.New(`(?m)^\W?kind["']?\s*:\s*["']?(\w+)`)
+	nameLine = lazyregexp.New(`(?s)metadata["']?\s*:.*?\bname["']?\s*:[ \t"']*([^\r\n"',}#]*\}*)`)
 )
 
 // addDraft reads what it can of a document that is not valid YAML.
 func (s *Set) addDraft(d draft, document []byte) {
-	kind := kindLine.FindSubmatch(document)
+	kind := kindLine().FindSubmatch(document)
 	if kind == nil {
 		return
 	}
 	d.kind = string(kind[1])
-	if name := nameLine.FindSubmatch(document); name != nil && !variable.Match(name[1]) {
+	if name := nameLine().FindSubmatch(document); name != nil && !variable().Match(name[1]) {
 		d.name = strings.TrimSpace(string(name[1]))
 	}
-	d.variables = variable.FindAllString(string(document), -1)
+	d.variables = variable().FindAllString(string(document), -1)
 	s.drafts = append(s.drafts, d)
 }
 
 // brokenByVariables reports whether a document would be valid YAML if its variables were filled in.
 func brokenByVariables(document []byte) bool {
-	return yamlDocument(variable.ReplaceAll(document, []byte("x")), 0).err == nil
+	return yamlDocument(variable().ReplaceAll(document, []byte("x")), 0).err == nil
 }
 
 // Reject takes a definition that the API server has rejected out of the choices of [Set.Plans].
@@ -49,7 +50,7 @@ func (s *Set) Reject(r Rejection) {
 	d := draft{file: r.Object.File, kind: r.Object.GetKind(), variables: r.Object.variablesBehind(r.Err)}
 	d.removal = r.Object.removal()
 	d.invalid = d.variables == nil && d.removal == ""
-	if name := r.Object.GetName(); !variable.MatchString(name) {
+	if name := r.Object.GetName(); !variable().MatchString(name) {
 		d.name = name
 	}
 	s.drafts = append(s.drafts, d)
@@ -64,7 +65,7 @@ func (o Object) variablesBehind(err error) (variables []string) {
 	wrongType := !o.fitsType() && Object{Unstructured: pruned}.fitsType()
 	for _, value := range values {
 		if wrongType || strings.Contains(err.Error(), `"`+value+`"`) {
-			variables = append(variables, variable.FindAllString(value, -1)...)
+			variables = append(variables, variable().FindAllString(value, -1)...)
 		}
 	}
 	slices.Sort(variables)
@@ -80,7 +81,7 @@ func (o Object) fitsType() bool {
 func pruneVariables(value any) (values []string) {
 	list, _ := value.([]any)
 	for i, item := range list {
-		if text, _ := item.(string); variable.MatchString(text) {
+		if text, _ := item.(string); variable().MatchString(text) {
 			values = append(values, text)
 			list[i] = nil
 		}
@@ -88,7 +89,7 @@ func pruneVariables(value any) (values []string) {
 	}
 	fields, _ := value.(map[string]any)
 	for key, item := range fields {
-		if text, _ := item.(string); variable.MatchString(text) {
+		if text, _ := item.(string); variable().MatchString(text) {
 			values = append(values, text)
 			delete(fields, key)
 		}

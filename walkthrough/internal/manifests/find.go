@@ -9,11 +9,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"kuberow/internal/base/archive"
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/internal/lms"
 )
 
@@ -102,8 +102,8 @@ type entry struct {
 }
 
 var (
-	projectFile    = regexp.MustCompile(`(?i)^(readme(\..*)?|\.gitignore)$`)
-	repositoryPart = regexp.MustCompile(`(?i)\.ya?ml$|^(dockerfile|kustomization|(task|part)[-_ ]?\d+|` +
+	projectFile    = lazyregexp.New(`(?i)^(readme(\..*)?|\.gitignore)$`)
+	repositoryPart = lazyregexp.New(`(?i)\.ya?ml$|^(dockerfile|kustomization|(task|part)[-_ ]?\d+|` +
 		`k8s|kube|kubernetes|manifests?|base|overlays|deploy|deployments?|services?|src|app|frontend|backend)$`)
 )
 
@@ -121,8 +121,8 @@ func (l listing) isRepository() bool {
 		if e.project {
 			projects++
 		}
-		hasPart = hasPart || repositoryPart.MatchString(name)
-		hasProjectFile = hasProjectFile || projectFile.MatchString(name)
+		hasPart = hasPart || repositoryPart().MatchString(name)
+		hasProjectFile = hasProjectFile || projectFile().MatchString(name)
 	}
 	switch {
 	case l.clone:
@@ -176,7 +176,7 @@ func (l *listing) add(inner string) {
 	e := l.entries[name]
 	e.container = isDir || archive.HasExtension(name)
 	e.clone = e.clone || child == ".git"
-	e.project = e.project || projectFile.MatchString(child)
+	e.project = e.project || projectFile().MatchString(child)
 	l.entries[name] = e
 }
 

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +16,8 @@ import (
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 var kustomizationNames = konfig.RecognizedKustomizationFileNames()
@@ -85,7 +86,7 @@ func (s *Set) rejectKustomization(r kustomizeRun) {
 }
 
 // remotePath matches a URL, or the host with which Kustomize lets one begin.
-var remotePath = regexp.MustCompile(`://|^git@|^github\.com[/:]`)
+var remotePath = lazyregexp.New(`://|^git@|^github\.com[/:]`)
 
 // disabledFeature returns what the grader would have to do for a file, if it is a kustomization.
 func (s *Set) disabledFeature(name string) string {
@@ -101,7 +102,7 @@ func (s *Set) disabledFeature(name string) string {
 	switch {
 	case len(k.HelmCharts) > 0:
 		return "render Helm charts"
-	case slices.ContainsFunc(paths, remotePath.MatchString):
+	case slices.ContainsFunc(paths, remotePath().MatchString):
 		return "fetch remote files"
 	case len(k.Generators) > 0:
 		return "run plugins"

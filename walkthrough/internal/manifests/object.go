@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -16,6 +15,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/api/kinds/builtin"
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/version"
 )
 
@@ -62,8 +62,8 @@ func (s *Set) newObject(file string, u *unstructured.Unstructured) Object {
 const variablePattern = `\$\{[^}]*\}+|\$\(?\w+\)?|<[^>]*>|\{\{[^}]*\}\}|[A-Z0-9]*_[A-Z0-9_]*[A-Z]_*`
 
 var (
-	variableTag = regexp.MustCompile(`:(` + variablePattern + `)$`)
-	variable    = regexp.MustCompile(variablePattern)
+	variableTag = lazyregexp.New(`:(` + variablePattern + `)$`)
+	variable    = lazyregexp.New(variablePattern)
 )
 
 // fillVariables makes a valid name of one such as ${REGISTRY}/shop:1, in which a student hides their account.
@@ -71,7 +71,7 @@ func fillVariables(image string) string {
 	if _, err := reference.ParseNormalizedNamed(image); err == nil {
 		return image
 	}
-	return variable.ReplaceAllString(variableTag.ReplaceAllString(image, ":latest"), "placeholder")
+	return variable().ReplaceAllString(variableTag().ReplaceAllString(image, ":latest"), "placeholder")
 }
 
 // removal returns, for an API version that older clusters served, a text that says since when they do not.

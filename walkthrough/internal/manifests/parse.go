@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/internal/leftover"
 )
 
@@ -47,12 +47,12 @@ var (
 	inertExtensions = []string{".md", ".sh", ".bak", ".old", ".orig", ".save", ".example", ".sample", ".disabled"}
 
 	// toolGroups have configuration files that look like objects.
-	toolGroups = regexp.MustCompile(`^(kind\.(x-|sigs\.)k8s\.io|k3d\.io|eksctl\.io|skaffold|backstage\.io|` +
+	toolGroups = lazyregexp.New(`^(kind\.(x-|sigs\.)k8s\.io|k3d\.io|eksctl\.io|skaffold|backstage\.io|` +
 		`(kubeadm|kops|audit|.*\.config)\.k8s\.io)/`)
 
-	kindField     = regexp.MustCompile(`(?i)\bkind["']?\s*:\s*["']?(\w+)`)
-	metadataField = regexp.MustCompile(`(?i)\bmetadata["']?\s*:`)
-	labSetting    = regexp.MustCompile(`(?m)^manifests: true`)
+	kindField     = lazyregexp.New(`(?i)\bkind["']?\s*:\s*["']?(\w+)`)
+	metadataField = lazyregexp.New(`(?i)\bmetadata["']?\s*:`)
+	labSetting    = lazyregexp.New(`(?m)^manifests: true`)
 )
 
 // Parse finds the objects in a submission. It fails only if the submission exceeds a limit.
@@ -116,13 +116,15 @@ func (s *Set) exclusion(name string) string {
 		return "outside the folder " + s.options.Folder
 	}
 	lab := s.enclosing(name, "lab.yaml")
-	if path.Dir(lab) != "." && labSetting.Match(s.files.Content[lab]) { // a copy for the student's CI
+	if path.Dir(lab) != "." && labSetting().Match(s.files.Content[lab]) { // a copy for the student's CI
 		return "part of the lab"
 	}
 	return ""
 }
 
-func resemblesManifest(text []byte) bool { return metadataField.Match(text) && kindField.Match(text) }
+func resemblesManifest(text []byte) bool {
+	return metadataField().Match(text) && kindField().Match(text)
+}
 
 func (s *Set) isStarter(name string) bool {
 	isSame := func(starter []byte) bool { return bytes.Equal(starter, s.files.Content[name]) }
@@ -164,7 +166,7 @@ func (s *Set) addTemplate(name, chart string, text []byte) {
 	if resemblesManifest(text) {
 		s.report(Skipped, name, "a Helm template; render the chart first")
 	}
-	for _, document := range separator.Split(string(text), -1) {
+	for _, document := range separator().Split(string(text), -1) {
 		s.addDraft(draft{file: name, chart: chart}, []byte(document))
 	}
 }
@@ -187,7 +189,7 @@ func (s *Set) addDocuments(name string, text []byte, isData bool) (rest []byte) 
 		case bytes.Contains(d.text, []byte("{{")):
 			s.report(Skipped, name, "a template, or invalid: "+d.err.Error())
 			s.addDraft(draft{file: name}, d.text)
-			if !kindLine.Match(d.text) { // the objects are nested, as in a playbook
+			if !kindLine().Match(d.text) { // the objects are nested, as in a playbook
 				rest = append(rest, d.text...)
 			}
 		case isData:
@@ -218,7 +220,7 @@ func (s *Set) objectsIn(name string, value any) (objects []Object) {
 	hasKind := u.GetKind() != ""
 	items, hasItems := fields["items"].([]any)
 	switch {
-	case toolGroups.MatchString(u.GetAPIVersion()) || u.GetKind() == "Config" && !hasMetadata:
+	case toolGroups().MatchString(u.GetAPIVersion()) || u.GetKind() == "Config" && !hasMetadata:
 		s.report(Skipped, name, "a tool's configuration ("+u.GetAPIVersion()+" "+u.GetKind()+")")
 	case hasItems && strings.HasSuffix(u.GetKind(), "List"):
 		for _, item := range items {

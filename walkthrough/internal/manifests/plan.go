@@ -2,11 +2,11 @@ package manifests
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A Plan is one way to apply a submission. Each entry has the distinct definitions of one object, of which the first
@@ -181,9 +181,9 @@ func (s *Set) Alternatives(p Plan, labWords []string) (all []Alternative) {
 }
 
 var (
-	namedNamespace = regexp.MustCompile(`(?:\s-n|\bns|(?i:\bnamespace))["']?[ \t=:]+["']?([a-z0-9][-a-z0-9]*)`)
+	namedNamespace = lazyregexp.New(`(?:\s-n|\bns|(?i:\bnamespace))["']?[ \t=:]+["']?([a-z0-9][-a-z0-9]*)`)
 	// setsNamespace matches a line that decides where the manifests go, unless it has a URL.
-	setsNamespace = regexp.MustCompile(`\bNAMESPACE\b|set-context|kubectl .*\s(-f|--filename)\b`)
+	setsNamespace = lazyregexp.New(`\bNAMESPACE\b|set-context|kubectl .*\s(-f|--filename)\b`)
 )
 
 // otherNamespace returns a namespace that a file names, if it is a word of the lab or the file applies manifests there.
@@ -193,10 +193,10 @@ func (s *Set) otherNamespace(labWords []string) (namespace, file string) {
 			continue
 		}
 		for line := range strings.Lines(t.content) {
-			for _, match := range namedNamespace.FindAllStringSubmatch(line, -1) {
+			for _, match := range namedNamespace().FindAllStringSubmatch(line, -1) {
 				name := match[1]
 				isOther := name != cmp.Or(s.options.Namespace, "default") && KindOf(name) != "Namespace"
-				isTarget := setsNamespace.MatchString(line) && !strings.Contains(line, "://")
+				isTarget := setsNamespace().MatchString(line) && !strings.Contains(line, "://")
 				if isOther && (isTarget || slices.Contains(labWords, name)) {
 					return name, t.file
 				}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"path"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,6 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // IsPublicHost reports whether a name is meant to be on the internet. Many namespaces, such as shop and prod, are also
@@ -54,7 +55,7 @@ func (c *Client) moveVolume(ctx context.Context, volume Object) {
 	}
 }
 
-var needsNode = regexp.MustCompile(`"(hostPath|nodeName|kubernetes\.io/hostname)":`)
+var needsNode = lazyregexp.New(`"(hostPath|nodeName|kubernetes\.io/hostname)":`)
 
 // onOneNode returns the plan with its pods on the first node, and the objects that name a node or use a node's files.
 // Without such objects, the plan would make no difference.
@@ -64,7 +65,7 @@ func (p Plan) onOneNode() (_ Plan, users string) {
 		if o.GetKind() == "DaemonSet" {
 			return
 		}
-		if needsNode.MatchString(o.canonical()) {
+		if needsNode().MatchString(o.canonical()) {
 			refs = append(refs, o.ref())
 		}
 		if spec := field[map[string]any](o.pod(), "spec"); spec != nil {

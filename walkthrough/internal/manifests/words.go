@@ -2,19 +2,19 @@ package manifests
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"kuberow/api/kinds/builtin"
+	"kuberow/internal/base/lazyregexp"
 )
 
-var word = regexp.MustCompile(`[a-z0-9]+(?:[-.][a-z0-9]+)*`)
+var word = lazyregexp.New(`[a-z0-9]+(?:[-.][a-z0-9]+)*`)
 
 // Words splits a text in any syntax into what could be the names of objects and kinds, in lower case.
 func Words(text string) []string {
-	return word.FindAllString(strings.ReplaceAll(strings.ToLower(text), "config_map", "configmap"), -1)
+	return word().FindAllString(strings.ReplaceAll(strings.ToLower(text), "config_map", "configmap"), -1)
 }
 
 // parts splits a name at its hyphens and dots.
@@ -48,10 +48,10 @@ type text struct {
 
 var (
 	// kubernetesWord tells a cluster's files from an application's own, which has services and roles too.
-	kubernetesWord = regexp.MustCompile(`kubectl|kubernetes|k8s|apiversion|helm`)
-	command        = regexp.MustCompile("(kubectl|helm) [^`\n]*")
+	kubernetesWord = lazyregexp.New(`kubectl|kubernetes|k8s|apiversion|helm`)
+	command        = lazyregexp.New("(kubectl|helm) [^`\n]*")
 	// creation leaves out kubectl apply, whose files speak for themselves.
-	creation = regexp.MustCompile(`kubectl (.* )?(create|expose|autoscale) `)
+	creation = lazyregexp.New(`kubectl (.* )?(create|expose|autoscale) `)
 )
 
 func isDocument(file string) bool {
@@ -65,7 +65,7 @@ func codeOf(document string) (code []string) {
 	for i, part := range strings.Split(document, "```") {
 		switch {
 		case i%2 == 0:
-			code = append(code, command.FindAllString(part, -1)...)
+			code = append(code, command().FindAllString(part, -1)...)
 		case resemblesManifest([]byte(part)):
 			code = append(code, part)
 		default:
@@ -81,7 +81,7 @@ func mayCreate(code string, inDocument bool) bool {
 		return false
 	}
 	isOtherSyntax := !inDocument && !strings.Contains(code, "kubectl ")
-	return isOtherSyntax || creation.MatchString(code) || resemblesManifest([]byte(code))
+	return isOtherSyntax || creation().MatchString(code) || resemblesManifest([]byte(code))
 }
 
 // near reports whether a word for the kind has one of the names within some words before or after it.
@@ -134,7 +134,7 @@ func (s *Set) addText(name string, content []byte, outside bool) {
 		return words
 	})
 	t.ofCluster = sync.OnceValue(func() bool {
-		return !outside && kubernetesWord.MatchString(strings.ToLower(t.content))
+		return !outside && kubernetesWord().MatchString(strings.ToLower(t.content))
 	})
 	s.texts = append(s.texts, t)
 }

@@ -6,11 +6,12 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // `kuberow wire --record` adds one command to a file from a single run, on a server that may be real.
@@ -25,7 +26,7 @@ func (w *withheld) replace(text string) string {
 	if w == nil {
 		return text
 	}
-	return secretPlaceholder.ReplaceAllStringFunc(text, func(hash string) string {
+	return secretPlaceholder().ReplaceAllStringFunc(text, func(hash string) string {
 		if !slices.Contains(w.hashes, hash) {
 			w.hashes = append(w.hashes, hash)
 		}
@@ -33,12 +34,12 @@ func (w *withheld) replace(text string) string {
 	})
 }
 
-var numberedSecret = regexp.MustCompile(`(` + base64Prefix + `)?<secret:?(\d*)>`)
+var numberedSecret = lazyregexp.New(`(` + base64Prefix + `)?<secret:?(\d*)>`)
 
 // Runnable returns the command with a made-up value for each secret that was withheld from it.
 func (s *Step) Runnable() string {
-	return numberedSecret.ReplaceAllStringFunc(s.Command, func(placeholder string) string {
-		m := numberedSecret.FindStringSubmatch(placeholder)
+	return numberedSecret().ReplaceAllStringFunc(s.Command, func(placeholder string) string {
+		m := numberedSecret().FindStringSubmatch(placeholder)
 		value := "made-up-secret-" + m[2]
 		if m[1] != "" {
 			return base64.StdEncoding.EncodeToString([]byte(value))
@@ -56,7 +57,7 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 	run.recall(f)
 	run.secrets.learnFlags(words)
 	m := &merger{withheld: &withheld{}}
-	for _, match := range numberedSecret.FindAllStringSubmatch(f.String(), -1) {
+	for _, match := range numberedSecret().FindAllStringSubmatch(f.String(), -1) {
 		number, _ := strconv.Atoi(match[2]) // 0 if it has none
 		m.withheld.last = max(m.withheld.last, number)
 	}
@@ -87,17 +88,17 @@ func (r *Run) recall(f *File) {
 }
 
 var (
-	credentialFlag = regexp.MustCompile(`--(?:docker-)?(password|token)[= ]["']?([^\s"'$][^\s"']*)`)
-	literalFlag    = regexp.MustCompile(`--from-literal[= ]["']?([^\s=]+)=["']?([^\s"'$][^\s"']*)`)
-	pathInArgument = regexp.MustCompile(`[^\s='";|&<>]*[./][^\s='";|&<>]*`)
+	credentialFlag = lazyregexp.New(`--(?:docker-)?(password|token)[= ]["']?([^\s"'$][^\s"']*)`)
+	literalFlag    = lazyregexp.New(`--from-literal[= ]["']?([^\s=]+)=["']?([^\s"'$][^\s"']*)`)
+	pathInArgument = lazyregexp.New(`[^\s='";|&<>]*[./][^\s='";|&<>]*`)
 )
 
 // learnFlags finds the credentials that reach the server in another form, or not at all.
 func (s *secrets) learnFlags(words []string) {
 	command := strings.Join(words, " ")
-	matches := credentialFlag.FindAllStringSubmatch(command, -1)
+	matches := credentialFlag().FindAllStringSubmatch(command, -1)
 	if strings.Contains(command, " secret ") {
-		matches = append(matches, literalFlag.FindAllStringSubmatch(command, -1)...)
+		matches = append(matches, literalFlag().FindAllStringSubmatch(command, -1)...)
 	}
 	for _, m := range matches {
 		s.learn(m[1], m[2])
@@ -116,7 +117,7 @@ func hideInArgument(word string, secrets *replacer) string {
 		return word
 	}
 	hide := func(rest string) string { return hideSecrets(rest, secrets, unchanged) }
-	return replaceMatches(word, pathInArgument, existing, hide)
+	return replaceMatches(word, pathInArgument(), existing, hide)
 }
 
 // written returns the objects that the file's commands write.

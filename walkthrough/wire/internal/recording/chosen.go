@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
-	"regexp"
 	"strings"
 	"time"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // chosen holds the values that the cluster chose in one run: those that arrived in a field that the server fills in,
@@ -127,12 +128,12 @@ func (r response) learnObject(o any, kind string) {
 }
 
 // generatedSuffix matches what the server appends to a prefix.
-var generatedSuffix = regexp.MustCompile(`^[bcdfghjklmnpqrstvwxz2456789]{5}$`)
+var generatedSuffix = lazyregexp.New(`^[bcdfghjklmnpqrstvwxz2456789]{5}$`)
 
 func (r response) learnName(name, prefix string) {
 	const longestPrefix = 58
 	prefix = prefix[:min(len(prefix), longestPrefix)]
-	if suffix, found := strings.CutPrefix(name, prefix); found && prefix != "" && generatedSuffix.MatchString(suffix) {
+	if suffix, found := strings.CutPrefix(name, prefix); found && prefix != "" && generatedSuffix().MatchString(suffix) {
 		r.choose(name, prefix, "<suffix>")
 	}
 }
@@ -206,8 +207,8 @@ func (r response) learnAssigned(key string, v any, name string) {
 }
 
 var (
-	nodePortInCell = regexp.MustCompile(`:(\d+)/`)
-	addressInCell  = regexp.MustCompile(`\d+(\.\d+){3}`)
+	nodePortInCell = lazyregexp.New(`:(\d+)/`)
+	addressInCell  = lazyregexp.New(`\d+(\.\d+){3}`)
 )
 
 func (r response) learnTable(table any) {
@@ -229,15 +230,15 @@ func (r response) learnCell(column any, text, name string) {
 	}
 	switch heading {
 	case "Age", "Last Seen", "First Seen", "Last Schedule", "Duration", "Restarts":
-		for _, age := range duration.FindAllString(text, -1) {
+		for _, age := range duration().FindAllString(text, -1) {
 			r.command.ages[age] = true
 		}
 	case "Port(s)":
-		for _, m := range nodePortInCell.FindAllStringSubmatch(text, -1) {
+		for _, m := range nodePortInCell().FindAllStringSubmatch(text, -1) {
 			r.choose(m[1], "", nodePortOf+name+">")
 		}
 	case "Endpoints":
-		for _, address := range addressInCell.FindAllString(text, -1) {
+		for _, address := range addressInCell().FindAllString(text, -1) {
 			r.chooseAddress(address, "<ip>")
 		}
 	default:

@@ -2,10 +2,10 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -18,10 +18,10 @@ const (
 )
 
 var (
-	clientSyntax  = regexp.MustCompile(`^` + clientPattern + `$`)
-	clientsSyntax = regexp.MustCompile(`^` + clientsHeader + clientPattern + `( ` + clientPattern + `)*$`)
+	clientSyntax  = lazyregexp.New(`^` + clientPattern + `$`)
+	clientsSyntax = lazyregexp.New(`^` + clientsHeader + clientPattern + `( ` + clientPattern + `)*$`)
 	// The defaults of net/http and client-go say nothing about a program's version.
-	unversioned = regexp.MustCompile(`^Go-http-client/|/v0\.0\.0`)
+	unversioned = lazyregexp.New(`^Go-http-client/|/v0\.0\.0`)
 )
 
 // clients returns the known clients and those of the run, such as "Helm/4.2.0".
@@ -32,7 +32,7 @@ func (r *Run) clients(known []string) []string {
 	for _, c := range r.commands {
 		for _, e := range c.exchanges {
 			client, _, _ := strings.Cut(e.Header.Get("User-Agent"), " ")
-			if !slices.Contains(all, client) && clientSyntax.MatchString(client) && !unversioned.MatchString(client) {
+			if !slices.Contains(all, client) && clientSyntax().MatchString(client) && !unversioned().MatchString(client) {
 				all = append(all, client)
 			}
 		}

@@ -3,12 +3,13 @@ package recording
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
-var conflictMarker = regexp.MustCompile(`^(<{7}|\|{7}|={7}|>{7})(\s|$)`)
+var conflictMarker = lazyregexp.New(`^(<{7}|\|{7}|={7}|>{7})(\s|$)`)
 
 // HasConflicts reports whether Git has left a merge conflict in a text.
 func HasConflicts(text string) bool {
@@ -52,7 +53,7 @@ func conflictSide(text string, marker byte) (string, error) {
 	var side strings.Builder
 	state := byte(outside)
 	for text := range strings.Lines(text) {
-		if conflictMarker.MatchString(text) {
+		if conflictMarker().MatchString(text) {
 			if !strings.Contains(successors[state], text[:1]) {
 				return "", fmt.Errorf("resolve its merge conflicts, because a marker %q is out of place", text[:7])
 			}

@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
 	"k8s.io/client-go/kubernetes/scheme"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A key in parentheses is not a field of a body.
@@ -133,15 +134,15 @@ func query(e *Exchange) string {
 	return "?" + strings.Join(terms, "&")
 }
 
-var representation = regexp.MustCompile(`\bas=\w+`)
+var representation = lazyregexp.New(`\bas=\w+`)
 
 // headers returns those that change a request's meaning. Whether an object is sent as JSON or protobuf does not.
 func (m *masker) headers(e *Exchange) (lines []line) {
 	for _, name := range slices.Sorted(maps.Keys(e.Header)) {
 		value := strings.Join(e.Header[name], ", ")
 		switch {
-		case name == "Accept" && representation.MatchString(value):
-			value = representation.FindString(value)
+		case name == "Accept" && representation().MatchString(value):
+			value = representation().FindString(value)
 		case name == "Content-Type" && e.Method == http.MethodPatch:
 		case name == "Upgrade" || strings.HasPrefix(name, "Impersonate-"):
 		default:

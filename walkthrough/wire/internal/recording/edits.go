@@ -3,10 +3,10 @@ package recording
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -80,7 +80,7 @@ func keepWhole(was, got *request) {
 }
 
 // farItem matches a position that would take thousands of lines to reach in YAML.
-var farItem = regexp.MustCompile(`\[[^"\]]{4,}\]`)
+var farItem = lazyregexp.New(`\[[^"\]]{4,}\]`)
 
 // keepFields follows an item of a list to its new position.
 func keepFields(old, merged []line, kept map[int]bool) (lines []line) {
@@ -100,7 +100,7 @@ func keepFields(old, merged []line, kept map[int]bool) (lines []line) {
 			merged[same[0]] = inherit(was, merged[same[0]])
 			free[unnumbered(key)] = same[1:]
 			next = same[0] + 1
-		case !exists && was.text == varying.Optional && !farItem.MatchString(was.key):
+		case !exists && was.text == varying.Optional && !farItem().MatchString(was.key):
 			was.traits = nil
 			absent[next] = append(absent[next], was)
 		default:
@@ -199,7 +199,7 @@ func (f *File) adopt(a Assertion) bool {
 		return false
 	}
 	for _, r := range f.commands()[a.Command].requests {
-		if wildcard.ReplaceAllString(r.route(), "*") != wildcard.ReplaceAllString(a.Route, "*") || r.samples == nil {
+		if wildcard().ReplaceAllString(r.route(), "*") != wildcard().ReplaceAllString(a.Route, "*") || r.samples == nil {
 			continue
 		}
 		for _, typed := range []bool{false, true} { // earlier formats did not tell 1 from "1"

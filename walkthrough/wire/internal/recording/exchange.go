@@ -3,9 +3,10 @@ package recording
 import (
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // An Exchange is a request and its response.
@@ -32,13 +33,13 @@ type object = map[string]any
 type target struct{ group, namespace, resource, name, subresource string }
 
 var (
-	resourcePath = regexp.MustCompile(
+	resourcePath = lazyregexp.New(
 		`/(?:api|apis/([^/]+))/[^/]+/(?:watch/)?(?:namespaces/([^/]+)/)?([^/]+)(?:/([^/]+))?(?:/(.*))?$`)
-	discoveryPath = regexp.MustCompile(`^/(api(/[^/]+)?|apis(/[^/]+){0,2}|openapi/.*|version)/?$`)
+	discoveryPath = lazyregexp.New(`^/(api(/[^/]+)?|apis(/[^/]+){0,2}|openapi/.*|version)/?$`)
 )
 
 func parsePath(path string) target {
-	m := resourcePath.FindStringSubmatch(path)
+	m := resourcePath().FindStringSubmatch(path)
 	if m == nil {
 		return target{}
 	}
@@ -46,7 +47,7 @@ func parsePath(path string) target {
 }
 
 // IsDiscovery reports whether a path describes the server. Clients cache such responses, so they are not compared.
-func IsDiscovery(path string) bool { return discoveryPath.MatchString(path) }
+func IsDiscovery(path string) bool { return discoveryPath().MatchString(path) }
 
 func (t target) isSecret() bool { return t.group == "" && t.resource == "secrets" }
 

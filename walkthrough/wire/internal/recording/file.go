@@ -14,10 +14,10 @@ package recording
 import (
 	"cmp"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -154,14 +154,14 @@ func (r *request) isWrite() bool {
 }
 
 // review matches the POST requests that store nothing.
-var review = regexp.MustCompile(`/apis/(authentication|authorization)\.k8s\.io/.*reviews$`)
+var review = lazyregexp.New(`/apis/(authentication|authorization)\.k8s\.io/.*reviews$`)
 
 // isWrite counts exec and attach, which are GET requests over WebSocket.
 func isWrite(method, path string, upgrade bool) bool {
 	if method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions {
 		return upgrade
 	}
-	return !review.MatchString(path)
+	return !review().MatchString(path)
 }
 
 // ChecksNothing reports whether no command has a recorded request or output.

@@ -2,11 +2,11 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -81,8 +81,8 @@ func fitText(want, got string) (filling, bool) {
 // asConstants is like hard, but restores the values that the other text has as constants.
 func asConstants(text, other string) string {
 	constants := hard(other)
-	return softPlaceholder.ReplaceAllStringFunc(text, func(placeholder string) string {
-		value := softPlaceholder.FindStringSubmatch(placeholder)[2]
+	return softPlaceholder().ReplaceAllStringFunc(text, func(placeholder string) string {
+		value := softPlaceholder().FindStringSubmatch(placeholder)[2]
 		var word replacer
 		word.add(replacement{value: value})
 		if word.replace(constants, unchanged) != constants {
@@ -93,7 +93,7 @@ func asConstants(text, other string) string {
 }
 
 // A secret that varies in part, such as a URL with a random password, has the length and hash of each constant part.
-var hashedPart = regexp.MustCompile(`^<hashed (\d{1,9}) ([0-9a-f]+)>$`)
+var hashedPart = lazyregexp.New(`^<hashed (\d{1,9}) ([0-9a-f]+)>$`)
 
 func hashPart(text string) string {
 	if text == "" {
@@ -110,7 +110,7 @@ func fitParts(parts varying.Pattern, secret string) (values []string, ok bool) {
 	literals, holes := parts.Split()
 	rest := secret
 	for i, literal := range literals {
-		m := hashedPart.FindStringSubmatch(literal)
+		m := hashedPart().FindStringSubmatch(literal)
 		if m == nil {
 			continue
 		}

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A rule is a line that starts with "ignore". What it matches is neither recorded nor compared.
@@ -18,8 +20,8 @@ type rule struct {
 type rules []rule
 
 var (
-	routeSyntax    = regexp.MustCompile(`^(GET|HEAD|OPTIONS|POST|PUT|PATCH|DELETE|\*) [/*][^ ?]*$`)
-	wildcard       = regexp.MustCompile(`\*|<[a-z][^<>]*>`) // so that a rule can be copied from a recording
+	routeSyntax    = lazyregexp.New(`^(GET|HEAD|OPTIONS|POST|PUT|PATCH|DELETE|\*) [/*][^ ?]*$`)
+	wildcard       = lazyregexp.New(`\*|<[a-z][^<>]*>`) // so that a rule can be copied from a recording
 	keyPunctuation = strings.NewReplacer("[", ".", "]", "", `"`, "", setPrefix, "", droppedPrefix, "")
 )
 
@@ -50,14 +52,14 @@ func parseRule(text string) (r rule, err error) {
 func dotted(key string) string { return strings.Trim(keyPunctuation.Replace(key), ".") }
 
 func compileRoute(pattern string) (*regexp.Regexp, error) {
-	if !routeSyntax.MatchString(pattern) {
+	if !routeSyntax().MatchString(pattern) {
 		return nil, fmt.Errorf(`expected a method and a path without a query, such as "POST */events", got %q`, pattern)
 	}
 	return compileGlob(pattern, "")
 }
 
 func compileGlob(glob, suffix string) (*regexp.Regexp, error) {
-	parts := wildcard.Split(glob, -1)
+	parts := wildcard().Split(glob, -1)
 	for i := range parts {
 		parts[i] = regexp.QuoteMeta(parts[i])
 	}

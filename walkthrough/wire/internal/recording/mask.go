@@ -2,11 +2,11 @@ package recording
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -27,8 +27,8 @@ func asNumber(placeholder string) string { return "<number " + placeholder[1:] }
 func soft(name, value string) string { return "<" + name + " " + value + ">" }
 
 var (
-	softPlaceholder = regexp.MustCompile(`<(time|elapsed|node|build|dir|home|tmp) ([^<>\n]+)>`)
-	reserved        = regexp.MustCompile(`<(\\*(?:(?:time|elapsed|node|build|dir|home|tmp|server|rv|node-port|number|` +
+	softPlaceholder = lazyregexp.New(`<(time|elapsed|node|build|dir|home|tmp) ([^<>\n]+)>`)
+	reserved        = lazyregexp.New(`<(\\*(?:(?:time|elapsed|node|build|dir|home|tmp|server|rv|node-port|number|` +
 		`boolean|copy|uid|ip|suffix|hash|hashed|continue|container|log)[ :>]|secret ))`)
 )
 
@@ -37,7 +37,7 @@ func escape(text string) string {
 	if !strings.Contains(text, "<") {
 		return text
 	}
-	return reserved.ReplaceAllString(text, `<\$1`)
+	return reserved().ReplaceAllString(text, `<\$1`)
 }
 
 // hard drops the values of soft placeholders.
@@ -45,7 +45,7 @@ func hard(text string) string {
 	if !strings.Contains(text, "<") {
 		return text
 	}
-	return softPlaceholder.ReplaceAllString(text, "<$1>")
+	return softPlaceholder().ReplaceAllString(text, "<$1>")
 }
 
 // A masker describes one command with what its run knows so far.
@@ -139,13 +139,13 @@ func (m *masker) maskTimes(text string, next stage) string {
 }
 
 // A resource version is a small number, which any constant may equal. So it counts only where it is called one.
-var labeledVersion = regexp.MustCompile(`(?i)resource.?version\W+(\d+)\b`)
+var labeledVersion = lazyregexp.New(`(?i)resource.?version\W+(\d+)\b`)
 
 func (m *masker) maskVersions(text string, next stage) string {
 	if !strings.Contains(text, "ersion") {
 		return next(text)
 	}
-	return replaceMatches(text, labeledVersion, m.version, next)
+	return replaceMatches(text, labeledVersion(), m.version, next)
 }
 
 // version returns "" unless the server has returned that resource version.

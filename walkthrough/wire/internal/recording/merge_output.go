@@ -1,10 +1,10 @@
 package recording
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -58,16 +58,16 @@ func hasMovedLine(all []varying.Section) bool {
 	return false
 }
 
-var encodedLine = regexp.MustCompile(`^ *[A-Za-z0-9+/]{60,}$`)
+var encodedLine = lazyregexp.New(`^ *[A-Za-z0-9+/]{60,}$`)
 
 // isEncoded reports whether a section starts in a block of base64, such as a certificate.
 func isEncoded(s varying.Section) bool {
-	return len(s.Items[0]) > 1 && encodedLine.MatchString(s.Items[0][0])
+	return len(s.Items[0]) > 1 && encodedLine().MatchString(s.Items[0][0])
 }
 
 // joinEncoded lets a difference extend over the lines of such a block on which the runs agree, such as its date.
 func joinEncoded(all []varying.Section) (joined []varying.Section) {
-	isOther := func(text string) bool { return !encodedLine.MatchString(text) }
+	isOther := func(text string) bool { return !encodedLine().MatchString(text) }
 	for _, s := range all {
 		n := len(joined)
 		if n == 0 || joined[n-1].Common || s.Common && slices.ContainsFunc(s.Items[0], isOther) {

@@ -2,24 +2,24 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
-var numberedHole = regexp.MustCompile(`<(varies|lines|secret):(\d+)>`)
+var numberedHole = lazyregexp.New(`<(varies|lines|secret):(\d+)>`)
 
 func unnumbered(text string) string {
 	if !strings.Contains(text, "<") {
 		return text
 	}
-	return numberedHole.ReplaceAllString(text, "<$1>")
+	return numberedHole().ReplaceAllString(text, "<$1>")
 }
 
 func (l *line) numberedHoles() []string {
-	return numberedHole.FindAllString(l.key+"\n"+l.text+"\n"+string(l.parts), -1)
+	return numberedHole().FindAllString(l.key+"\n"+l.text+"\n"+string(l.parts), -1)
 }
 
 // recordedLines yields the lines that an update writes.
@@ -50,7 +50,7 @@ func (f *File) keepNumbers(old *File) {
 	last := 0
 	for l := range old.recordedLines {
 		for _, hole := range l.numberedHoles() {
-			n, _ := strconv.ParseInt(numberedHole.FindStringSubmatch(hole)[2], 10, 30) // a huge one is capped
+			n, _ := strconv.ParseInt(numberedHole().FindStringSubmatch(hole)[2], 10, 30) // a huge one is capped
 			last = max(last, int(n))
 		}
 	}
@@ -59,7 +59,7 @@ func (f *File) keepNumbers(old *File) {
 		if !strings.Contains(text, "<") {
 			return text
 		}
-		return numberedHole.ReplaceAllStringFunc(text, func(hole string) string {
+		return numberedHole().ReplaceAllStringFunc(text, func(hole string) string {
 			if renamed[hole] == "" {
 				last++
 				kind, _, _ := strings.Cut(hole, ":")
@@ -111,7 +111,7 @@ func (f *File) formerHoles() map[string]string {
 // pairHoles goes by position, or if a value gained or lost holes, by the text before each on its line.
 func pairHoles(was, now *line) []int {
 	labels := func(l *line) []string {
-		texts := numberedHole.Split(l.key+"\n"+l.text+"\n"+string(l.parts), -1)
+		texts := numberedHole().Split(l.key+"\n"+l.text+"\n"+string(l.parts), -1)
 		return each(texts[:len(texts)-1], func(text string) string { return text[strings.LastIndex(text, "\n")+1:] })
 	}
 	a := labels(was)

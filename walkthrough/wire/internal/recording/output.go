@@ -1,29 +1,29 @@
 package recording
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
 var (
 	// logPrefix matches klog's time, process ID and source line.
-	logPrefix = regexp.MustCompile(`(?m)^[IWEF](\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w-]+\.go:\d+\])`)
+	logPrefix = lazyregexp.New(`(?m)^[IWEF](\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w-]+\.go:\d+\])`)
 
 	// progress matches what client-go logs when it is throttled or a stream closes, and what kubectl rollout status
 	// prints for each intermediate state that it happens to see.
-	progress = regexp.MustCompile(`^[IWE]\d{4} [\d:. ]+ ((reflector|streamwatcher|websocket|v2)\.go|.*\] "?Waited )|` +
+	progress = lazyregexp.New(`^[IWE]\d{4} [\d:. ]+ ((reflector|streamwatcher|websocket|v2)\.go|.*\] "?Waited )|` +
 		`^[Ww]aiting for (deployment|daemon set|statefulset|partitioned roll out|\d+ pods) .*\.\.\.\s*$`)
 
-	gap      = regexp.MustCompile(`(\S) {2,}`)
-	duration = regexp.MustCompile(`\b(?:\d+(?:\.\d+)?(?:[nuµm]s|[smhdy]))+\b(?: \(\d:\d\d:\d\d\))?|` +
+	gap      = lazyregexp.New(`(\S) {2,}`)
+	duration = lazyregexp.New(`\b(?:\d+(?:\.\d+)?(?:[nuµm]s|[smhdy]))+\b(?: \(\d:\d\d:\d\d\))?|` +
 		`\b\d+(?:\.\d+)? (?:ms|seconds?|s)\b`)
-	padding  = regexp.MustCompile(`={4,}`)
-	quantity = regexp.MustCompile(`([\d.]+) ?(\D+)`)
+	padding  = lazyregexp.New(`={4,}`)
+	quantity = lazyregexp.New(`([\d.]+) ?(\D+)`)
 )
 
 // isCanceledRead recognizes what client-go logs if a wait, such as Helm's, ends during a response. Unlike progress,
@@ -49,7 +49,7 @@ func (m *masker) output() (lines []line) {
 	for text := range strings.Lines(m.command.output) {
 		isWarning := strings.Contains(strings.ToLower(text), "warning") &&
 			slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(text, w) })
-		if !isWarning && !progress.MatchString(text) {
+		if !isWarning && !progress().MatchString(text) {
 			kept.WriteString(text)
 		}
 	}
@@ -75,25 +75,25 @@ func splitOutput(output string) (lines []string) {
 // withoutColumns keeps a line's indentation, but not the widths of its columns, which depend on masked values.
 func withoutColumns(text string) string {
 	if strings.HasPrefix(text, "====") { // a centered heading
-		text = padding.ReplaceAllString(text, "====")
+		text = padding().ReplaceAllString(text, "====")
 	}
 	if !strings.Contains(strings.TrimLeft(text, " "), "  ") {
 		return text
 	}
-	return gap.ReplaceAllString(text, "$1 ")
+	return gap().ReplaceAllString(text, "$1 ")
 }
 
 func (m *masker) maskOutput(output string) string {
 	secrets := m.run.secrets.replacer(m.clock.To, true, m.format)
 	durations := func(rest string) string {
-		return replaceAt(rest, varying.FindInLines(duration, rest, mayHaveDuration), m.elapsed, escape)
+		return replaceAt(rest, varying.FindInLines(duration(), rest, mayHaveDuration), m.elapsed, escape)
 	}
 	nodes := func(rest string) string { return m.nodes.replace(rest, durations) }
 	others := func(rest string) string { return m.mask(rest, secrets, nodes) }
 	if !strings.Contains(output, ".go:") {
 		return others(output)
 	}
-	return replaceMatches(output, logPrefix, func(string) string { return "<log>" }, others)
+	return replaceMatches(output, logPrefix(), func(string) string { return "<log>" }, others)
 }
 
 // mayHaveDuration looks for a digit before the first letter of a unit.
@@ -134,7 +134,7 @@ var units = map[string]time.Duration{
 func parseDuration(text string) (total, unit time.Duration) {
 	text, _, _ = strings.Cut(text, " (") // as in "65.2s (0:01:05)"
 	nanoseconds := 0.0
-	for _, m := range quantity.FindAllStringSubmatch(text, -1) {
+	for _, m := range quantity().FindAllStringSubmatch(text, -1) {
 		n, _ := strconv.ParseFloat(m[1], 64) // infinite if out of range
 		unit = units[m[2]]
 		nanoseconds += n * float64(unit)

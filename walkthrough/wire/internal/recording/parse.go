@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -120,7 +120,7 @@ func (p *parser) comment(text string) {
 		p.file.Simulation = words[len(simulationHeader):]
 	case strings.HasPrefix(words, seedHeader) && p.step == nil:
 		p.file.Seed = words[len(seedHeader):]
-	case p.step == nil && clientsSyntax.MatchString(words):
+	case p.step == nil && clientsSyntax().MatchString(words):
 		p.file.clients = strings.Fields(words[len(clientsHeader):])
 	case strings.HasPrefix(text, blockIndent): // after an update, it might otherwise continue a block
 		p.prose = append(p.prose, indent+strings.TrimSpace(text))
@@ -149,11 +149,11 @@ func (p *parser) ignore(text string) error {
 }
 
 var (
-	headSyntax   = regexp.MustCompile(`^\S+ /`)
-	statusSyntax = regexp.MustCompile(`^(\d{3}\b|` + noResponse + `)[\w '-]*$`)
-	fieldSyntax  = regexp.MustCompile(`^((?:"(?:[^"\\]|\\.)*"|[^"])+?): +(.+)$`)
-	flatSyntax   = regexp.MustCompile(`^` + indent + `(\w+[.\[]|\[\d|~ |` + backgroundLine + `)`)
-	partsSyntax  = regexp.MustCompile(`^(<varies(?::\d+)?>) = (\S*<hashed [ -~]*)$`)
+	headSyntax   = lazyregexp.New(`^\S+ /`)
+	statusSyntax = lazyregexp.New(`^(\d{3}\b|` + noResponse + `)[\w '-]*$`)
+	fieldSyntax  = lazyregexp.New(`^((?:"(?:[^"\\]|\\.)*"|[^"])+?): +(.+)$`)
+	flatSyntax   = lazyregexp.New(`^` + indent + `(\w+[.\[]|\[\d|~ |` + backgroundLine + `)`)
+	partsSyntax  = lazyregexp.New(`^(<varies(?::\d+)?>) = (\S*<hashed [ -~]*)$`)
 )
 
 func (p *parser) recorded(mark, rest string) (err error) {
@@ -164,7 +164,7 @@ func (p *parser) recorded(mark, rest string) (err error) {
 	switch mark {
 	case ">", ">?":
 		l.text, err = unquote(rest)
-		if err != nil || !headSyntax.MatchString(l.text) {
+		if err != nil || !headSyntax().MatchString(l.text) {
 			return fmt.Errorf("expected a method and a path, got %.80q", rest)
 		}
 		p.request = &request{head: l, barrier: afterBlank}
@@ -182,7 +182,7 @@ func (p *parser) recorded(mark, rest string) (err error) {
 			return fmt.Errorf("expected an exit status, got %.80q", rest)
 		}
 	case "<":
-		if p.request == nil || p.request.status != "" || !statusSyntax.MatchString(rest) {
+		if p.request == nil || p.request.status != "" || !statusSyntax().MatchString(rest) {
 			return fmt.Errorf(`expected one status per request, such as "< 200 OK", got %.80q`, rest)
 		}
 		p.request.status = rest
@@ -203,7 +203,7 @@ func (p *parser) body() (err error) {
 	if len(text) == 0 {
 		return nil
 	}
-	if p.mixed && slices.ContainsFunc(text, flatSyntax.MatchString) {
+	if p.mixed && slices.ContainsFunc(text, flatSyntax().MatchString) {
 		p.number = r.head.number // to read it again, line by line
 		return nil
 	}
@@ -235,7 +235,7 @@ func (p *parser) field(l line, text string) error {
 	if trait, found := strings.CutPrefix(text, traitMark); found {
 		return p.trait(trait, l.comments)
 	}
-	m := fieldSyntax.FindStringSubmatch(text)
+	m := fieldSyntax().FindStringSubmatch(text)
 	if r != nil && r.status != "" && m == nil {
 		return fmt.Errorf(`expected a path and a value, such as "spec.replicas: 1", got %.80q`, text)
 	}
@@ -269,13 +269,13 @@ func (p *parser) trait(text string, comments []string) error {
 }
 
 func (p *parser) value(l *line, text string) (err error) {
-	if m := partsSyntax.FindStringSubmatch(text); m != nil {
+	if m := partsSyntax().FindStringSubmatch(text); m != nil {
 		l.text = m[1]
 		l.parts = varying.Pattern(m[2])
 		return nil
 	}
 	if text != "|" && text != "|-" {
-		l.typed = typedValue.MatchString(text)
+		l.typed = typedValue().MatchString(text)
 		l.text, err = unquote(text)
 		return err
 	}

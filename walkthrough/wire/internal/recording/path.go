@@ -1,10 +1,10 @@
 package recording
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -26,7 +26,7 @@ const (
 // bodyKey stands for a body that is not an object with fields.
 const bodyKey = "(body)"
 
-var noteKey = regexp.MustCompile(`^\([!-'*-~]+\)$`)
+var noteKey = lazyregexp.New(`^\([!-'*-~]+\)$`)
 
 func isPlainKey(name string) bool {
 	for i := range len(name) {
@@ -62,7 +62,7 @@ func joinKey(path []segment) (key string) {
 // splitKey is the inverse of joinKey. The first segment is never an item. A key that is no path, which format 3
 // allows, becomes a single name.
 func splitKey(key string) (path []segment) {
-	if noteKey.MatchString(key) {
+	if noteKey().MatchString(key) {
 		return []segment{{kind: noteSegment, name: key}}
 	}
 	rest := key

@@ -2,10 +2,11 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A change is the part of a diff that is about one field, or about an added or removed item.
@@ -31,11 +32,11 @@ func linesOf(changes []change) (lines []string) {
 	return lines
 }
 
-var position = regexp.MustCompile(`\[\d+\]`)
+var position = lazyregexp.New(`\[\d+\]`)
 
 // anywhere returns a diff of a field without what only locates it: positions in lists, and the way to a template.
 func anywhere(key string, diff []string) string {
-	general := position.ReplaceAllString(key[max(0, strings.LastIndex(key, "metadata.")):], "[]")
+	general := position().ReplaceAllString(key[max(0, strings.LastIndex(key, "metadata.")):], "[]")
 	return strings.ReplaceAll(strings.Join(diff, "\n"), key, general)
 }
 
@@ -56,7 +57,7 @@ func oneSided(sign string, fields []line) (changes []change) {
 		if item == "" || !isBelow(l.key, item) {
 			changes = append(changes, change{side: sign, inBody: isBodyKey(l.key)})
 			item = ""
-			if all := position.FindAllStringIndex(l.key, -1); all != nil {
+			if all := position().FindAllStringIndex(l.key, -1); all != nil {
 				item = l.key[:all[len(all)-1][1]]
 			}
 		}

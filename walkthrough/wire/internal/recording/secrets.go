@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/yamllimit"
 )
 
@@ -53,10 +53,10 @@ func hashedSecret(value string) string {
 	return "<secret " + hash(value) + ">"
 }
 
-var secretPlaceholder = regexp.MustCompile(`<secret [0-9a-f]+>`)
+var secretPlaceholder = lazyregexp.New(`<secret [0-9a-f]+>`)
 
 // WithoutHashes removes the hashes of secrets from a report, because a weak password can be guessed from its hash.
-func WithoutHashes(text string) string { return secretPlaceholder.ReplaceAllString(text, "<secret>") }
+func WithoutHashes(text string) string { return secretPlaceholder().ReplaceAllString(text, "<secret>") }
 
 // markBody learns the secrets in a body, and returns a copy in which each is a secretValue.
 func (s *secrets) markBody(body any, ofSecret bool) any {
@@ -242,7 +242,7 @@ func encodings(value string) []string {
 }
 
 // credential matches a JSON Web Token, a private key, and PEM in base64. Their hashes are still compared.
-var credential = regexp.MustCompile(`eyJ[\w-]+\.[\w-]+\.[\w-]+|LS0t[A-Za-z0-9+/=]{40,}|` +
+var credential = lazyregexp.New(`eyJ[\w-]+\.[\w-]+\.[\w-]+|LS0t[A-Za-z0-9+/=]{40,}|` +
 	`-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?-----END [A-Z ]*PRIVATE KEY-----`)
 
 func hideSecrets(text string, known *replacer, next stage) string {
@@ -252,6 +252,6 @@ func hideSecrets(text string, known *replacer, next stage) string {
 		if !strings.Contains(rest, "eyJ") && !strings.Contains(rest, "LS0t") && !strings.Contains(rest, "PRIVATE KEY") {
 			return encoded(rest)
 		}
-		return replaceMatches(rest, credential, hashedSecret, encoded)
+		return replaceMatches(rest, credential(), hashedSecret, encoded)
 	})
 }

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Clients disagree on which characters of a password to escape, and how. But all of their spellings decode to the
@@ -18,24 +20,24 @@ import (
 // An escaping is one language's way to write special characters.
 type escaping struct {
 	starts   string // the characters with which a sequence can start
-	sequence *regexp.Regexp
+	sequence func() *regexp.Regexp
 	decode   func(sequence string) string
 }
 
 var knownEscapings = []escaping{
-	{"%", regexp.MustCompile(`^%[[:xdigit:]]{2}`), decodePercent},
-	{"%+", regexp.MustCompile(`^(%[[:xdigit:]]{2}|\+)`), decodePercent},
+	{"%", lazyregexp.New(`^%[[:xdigit:]]{2}`), decodePercent},
+	{"%+", lazyregexp.New(`^(%[[:xdigit:]]{2}|\+)`), decodePercent},
 	{`\`, backslashSequence, decodeBackslash},
-	{`\`, backslashSequence, decodeCodePoint},                                          // YAML and Python
-	{"%", regexp.MustCompile(`^%(u[[:xdigit:]]{2})?[[:xdigit:]]{2}`), decodeCodePoint}, // JavaScript's escape
-	{"\n\\", regexp.MustCompile(`^\\?\n +`), unfold},
-	{"&", regexp.MustCompile(`^&#?\w+;`), html.UnescapeString},
-	{"'", regexp.MustCompile(`^'(\\''|"'"'|')`), firstByte}, // shells, YAML and SQL
-	{`"`, regexp.MustCompile(`^""`), firstByte},             // CSV
-	{"$", regexp.MustCompile(`^\$\$`), firstByte},           // a container's env and command
+	{`\`, backslashSequence, decodeCodePoint},                                      // YAML and Python
+	{"%", lazyregexp.New(`^%(u[[:xdigit:]]{2})?[[:xdigit:]]{2}`), decodeCodePoint}, // JavaScript's escape
+	{"\n\\", lazyregexp.New(`^\\?\n +`), unfold},
+	{"&", lazyregexp.New(`^&#?\w+;`), html.UnescapeString},
+	{"'", lazyregexp.New(`^'(\\''|"'"'|')`), firstByte}, // shells, YAML and SQL
+	{`"`, lazyregexp.New(`^""`), firstByte},             // CSV
+	{"$", lazyregexp.New(`^\$\$`), firstByte},           // a container's env and command
 }
 
-var backslashSequence = regexp.MustCompile(`^\\(u[dD][89abAB]..\\u....|u....|U........|x..|[0-3][0-7]{2}|.)`)
+var backslashSequence = lazyregexp.New(`^\\(u[dD][89abAB]..\\u....|u....|U........|x..|[0-3][0-7]{2}|.)`)
 
 // maxLayers allows for a URL in a JSON string, for example.
 const maxLayers = 2
@@ -104,7 +106,7 @@ func (e escaping) apply(text string) (decoded string, offsets []int) {
 			break
 		}
 		i += skipped
-		if sequence := e.sequence.FindString(text[i:]); sequence != "" {
+		if sequence := e.sequence().FindString(text[i:]); sequence != "" {
 			copyUpTo(i)
 			plain := e.decode(sequence)
 			out.WriteString(plain)

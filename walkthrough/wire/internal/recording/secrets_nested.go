@@ -3,20 +3,21 @@ package recording
 import (
 	"encoding/base64"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // A secret may be a part of a Secret's value, of a text in base64, or of a command.
 
 // labeledPassword matches a password in a configuration file or a URL. Exactly one group has it.
-var labeledPassword = regexp.MustCompile(`(?i)(?:password|passwd|token|client.?secret|(?:api|access|secret).?key)` +
+var labeledPassword = lazyregexp.New(`(?i)(?:password|passwd|token|client.?secret|(?:api|access|secret).?key)` +
 	`["']?[ \t]*[:=][ \t]*(?:"([^"\n]+)"|'([^'\n]+)'|(\S+))|://[^\s:/@]*:([^\s"]+)@`)
 
 // otherPassword adds a shorter label, and a value in a YAML block. Files of format 3 have those in plain text.
-var otherPassword = regexp.MustCompile(`(?i)(?:\b|_)(?:pass|pwd)["']?[ \t]*[:=][ \t]*["']?([^\s"']{8,})|` +
+var otherPassword = lazyregexp.New(`(?i)(?:\b|_)(?:pass|pwd)["']?[ \t]*[:=][ \t]*["']?([^\s"']{8,})|` +
 	`(?:pass|password|passwd|token|secret|(?:api|access|secret).?key):[ \t]+[>|][-+]?\s+(\w\S{7,})`)
 
 // learnNested finds the passwords within a Secret's value.
@@ -25,7 +26,7 @@ func (s *secrets) learnNested(key, value string) {
 	if !strings.ContainsAny(strings.TrimRight(value, "="), ":=") {
 		return
 	}
-	for _, m := range labeledPassword.FindAllStringSubmatch(value, -1) {
+	for _, m := range labeledPassword().FindAllStringSubmatch(value, -1) {
 		if password := strings.Join(m[1:], ""); len(password) >= shortest {
 			s.learn(key, password)
 			plain, _ := url.PathUnescape(password) // empty if it is not escaped in that way
@@ -34,7 +35,7 @@ func (s *secrets) learnNested(key, value string) {
 			}
 		}
 	}
-	for _, m := range otherPassword.FindAllStringSubmatch(value, -1) {
+	for _, m := range otherPassword().FindAllStringSubmatch(value, -1) {
 		s.nestedOnly[m[1]+m[2]] = key
 	}
 }

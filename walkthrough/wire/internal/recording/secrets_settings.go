@@ -2,12 +2,12 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/yamllimit"
 )
 
@@ -17,19 +17,19 @@ import (
 const otherText = "(other text)"
 
 var (
-	configName  = regexp.MustCompile(`\.(ya?ml|json|ini|toml|properties|env|conf|cfg|cnf)"\]$`)
-	settingName = regexp.MustCompile(`^[A-Za-z_][\w./-]{0,63}$`)
+	configName  = lazyregexp.New(`\.(ya?ml|json|ini|toml|properties|env|conf|cfg|cnf)"\]$`)
+	settingName = lazyregexp.New(`^[A-Za-z_][\w./-]{0,63}$`)
 	// A name may itself be a credential, as in a map from tokens to users.
-	randomName    = regexp.MustCompile(`\d{4}|(\d+\D+){2}\d|[A-Za-z\d]{32}|[b-df-hj-np-tv-xz]{7}`)
-	nameWord      = regexp.MustCompile(`[A-Z]?[a-z]+|[A-Z]+|\d+`)
-	longWord      = regexp.MustCompile(`[A-Za-z\d]{10,}`)
-	credentialMap = regexp.MustCompile(`(?i)(tokens|passwords|keys)(\.(json|ya?ml))?$`)
+	randomName    = lazyregexp.New(`\d{4}|(\d+\D+){2}\d|[A-Za-z\d]{32}|[b-df-hj-np-tv-xz]{7}`)
+	nameWord      = lazyregexp.New(`[A-Z]?[a-z]+|[A-Z]+|\d+`)
+	longWord      = lazyregexp.New(`[A-Za-z\d]{10,}`)
+	credentialMap = lazyregexp.New(`(?i)(tokens|passwords|keys)(\.(json|ya?ml))?$`)
 
-	sectionLine = regexp.MustCompile(`^\s*\[+([^\[\]]+)\]+\s*$`)
+	sectionLine = lazyregexp.New(`^\s*\[+([^\[\]]+)\]+\s*$`)
 	// A value cannot start with "=", or the last line of a text in base64 would be a name.
-	assignmentLine = regexp.MustCompile(`^\s*(?:export )?([\w./-]+)\s*(?:=|: )\s*([^=\s].*?)\s*$`)
-	directiveLine  = regexp.MustCompile(`^\s*([a-z_.-]+)\s+([^=\s].*?)\s*$`)
-	quotedScalar   = regexp.MustCompile(`(?s)^("([^"\\]|\\.)*"|'([^']|'')*')`)
+	assignmentLine = lazyregexp.New(`^\s*(?:export )?([\w./-]+)\s*(?:=|: )\s*([^=\s].*?)\s*$`)
+	directiveLine  = lazyregexp.New(`^\s*([a-z_.-]+)\s+([^=\s].*?)\s*$`)
+	quotedScalar   = lazyregexp.New(`(?s)^("([^"\\]|\\.)*"|'([^']|'')*')`)
 )
 
 // settings returns nil unless a Secret's value is a configuration file.
@@ -39,7 +39,7 @@ func (m *masker) settings(l line) []line {
 		return nil
 	}
 	c := &configFile{masker: m, text: l.raw, counts: map[string]int{}}
-	isNamed := configName.MatchString(l.key)
+	isNamed := configName().MatchString(l.key)
 	c.readYAML(l.key)
 	if len(c.settings) == 0 {
 		c.readLines(l.key, isNamed)
@@ -74,7 +74,7 @@ func (c *configFile) cut(start, length int) {
 // key returns "" for a name that must not be shown. It numbers a repeated name, because its order matters.
 func (c *configFile) key(parent, name string) string {
 	isSecret := c.masker.longSecrets.replace(name, unchanged) != name || c.masker.secrets.has(name)
-	if parent == "" || !settingName.MatchString(name) || looksRandom(name) || isSecret {
+	if parent == "" || !settingName().MatchString(name) || looksRandom(name) || isSecret {
 		return ""
 	}
 	key := segment{name: name}.below(parent)
@@ -87,8 +87,8 @@ func (c *configFile) key(parent, name string) string {
 
 // looksRandom tells a generated name from one in camel case by its words, which average fewer than three letters.
 func looksRandom(name string) bool {
-	isChoppy := func(text string) bool { return len(text) < 3*len(nameWord.FindAllString(text, -1)) }
-	return randomName.MatchString(name) || slices.ContainsFunc(longWord.FindAllString(name, -1), isChoppy)
+	isChoppy := func(text string) bool { return len(text) < 3*len(nameWord().FindAllString(text, -1)) }
+	return randomName().MatchString(name) || slices.ContainsFunc(longWord().FindAllString(name, -1), isChoppy)
 }
 
 // readYAML also reads JSON.
@@ -122,7 +122,7 @@ func (c *configFile) readNode(n *yaml.Node, key string) {
 		for i, item := range n.Content {
 			c.readNode(item, segment{kind: itemSegment, index: i}.below(key))
 		}
-	case n.Kind == yaml.MappingNode && !credentialMap.MatchString(dotted(key)):
+	case n.Kind == yaml.MappingNode && !credentialMap().MatchString(dotted(key)):
 		for pair := range slices.Chunk(n.Content, 2) {
 			c.readNode(pair[1], c.key(key, pair[0].Value))
 		}
@@ -136,7 +136,7 @@ func (c *configFile) readNode(n *yaml.Node, key string) {
 
 // cutScalar leaves the quotes, which decide a value's type, and the indentation of a block.
 func (c *configFile) cutScalar(n *yaml.Node, start int) {
-	if quoted := quotedScalar.FindString(c.text[start:]); quoted != "" {
+	if quoted := quotedScalar().FindString(c.text[start:]); quoted != "" {
 		c.cut(start+1, len(quoted)-2)
 		return
 	}
@@ -160,14 +160,14 @@ func (c *configFile) readLines(key string, isNamed bool) {
 	section := key
 	offset := 0
 	for text := range strings.Lines(c.text) {
-		if m := sectionLine.FindStringSubmatch(text); m != nil {
+		if m := sectionLine().FindStringSubmatch(text); m != nil {
 			section = c.key(key, m[1])
 		}
-		at := assignmentLine.FindStringSubmatchIndex(text)
+		at := assignmentLine().FindStringSubmatchIndex(text)
 		if at == nil && isNamed {
-			at = directiveLine.FindStringSubmatchIndex(text)
+			at = directiveLine().FindStringSubmatchIndex(text)
 		}
-		if at != nil && !credentialMap.MatchString(dotted(section)) {
+		if at != nil && !credentialMap().MatchString(dotted(section)) {
 			c.addAssignment(c.key(section, text[at[2]:at[3]]), text[at[4]:at[5]], offset+at[4])
 		}
 		offset += len(text)
@@ -178,7 +178,7 @@ func (c *configFile) addAssignment(key, value string, start int) {
 	if key == "" {
 		return
 	}
-	if quotedScalar.FindString(value) == value {
+	if quotedScalar().FindString(value) == value {
 		value = value[1 : len(value)-1]
 		start++
 	}
@@ -222,24 +222,24 @@ func agreedSettings(runs [][]line) [][]line {
 	return each(runs, func(lines []line) []line { return withSettings(lines, inAllRuns) })
 }
 
-var tokenText = regexp.MustCompile(`[\w+/=.\n-]+`)
+var tokenText = lazyregexp.New(`[\w+/=.\n-]+`)
 
 // spelledAlike takes a value from two runs. It is false if some other value from that generator may need other quotes,
 // which would change the other text by chance.
 func spelledAlike(a, b string) bool {
 	const shortest = 8 // a shorter one is a number too often
-	return a == b || len(a) >= shortest && tokenText.ReplaceAllString(a, "") == tokenText.ReplaceAllString(b, "")
+	return a == b || len(a) >= shortest && tokenText().ReplaceAllString(a, "") == tokenText().ReplaceAllString(b, "")
 }
 
 var (
-	ordinaryWord = regexp.MustCompile(`^(?i:true|false|null|none|auto|always|never|(en|dis)abled?|required?|prefer|` +
+	ordinaryWord = lazyregexp.New(`^(?i:true|false|null|none|auto|always|never|(en|dis)abled?|required?|prefer|` +
 		`trace|debug|info|warn|warning|error|https?|grpc|json|text|yaml|local|localhost|production|development|` +
 		`0\.0\.0\.0|127\.0\.0\.1)$`)
-	numericSetting = regexp.MustCompile(`(?i)(port|timeout|interval|seconds|size|limit|ttl)(.?number)?=\d{1,5}$`)
+	numericSetting = lazyregexp.New(`(?i)(port|timeout|interval|seconds|size|limit|ttl)(.?number)?=\d{1,5}$`)
 )
 
 // isOrdinary reports whether a Secret's value is a common setting, which other objects contain by chance.
 func isOrdinary(key, value string) bool {
 	const longest = 16
-	return len(value) <= longest && (ordinaryWord.MatchString(value) || numericSetting.MatchString(key+"="+value))
+	return len(value) <= longest && (ordinaryWord().MatchString(value) || numericSetting().MatchString(key+"="+value))
 }

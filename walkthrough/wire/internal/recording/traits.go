@@ -3,10 +3,10 @@ package recording
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/varying"
 )
 
@@ -45,7 +45,7 @@ func lostTraits(want, got line) []string {
 }
 
 // traitTopic matches the words that a trait has whatever the value is.
-var traitTopic = regexp.MustCompile(`^(the certificate \w+ \w+ \w+|the time|<[^>]+>)`)
+var traitTopic = lazyregexp.New(`^(the certificate \w+ \w+ \w+|the time|<[^>]+>)`)
 
 // currentTrait says what is true in place of a lost trait, without showing a random value.
 func currentTrait(lost string, want, got line) string {
@@ -54,7 +54,7 @@ func currentTrait(lost string, want, got line) string {
 		return fmt.Sprintf("%s has %d characters", subject, len(value))
 	}
 	for _, trait := range append(exactTraits(want, got), currentPeriod(got)...) {
-		if traitTopic.FindString(trait) == traitTopic.FindString(lost) && !slices.Contains(want.traits, trait) {
+		if traitTopic().FindString(trait) == traitTopic().FindString(lost) && !slices.Contains(want.traits, trait) {
 			return trait
 		}
 	}
@@ -72,7 +72,7 @@ func (m *merger) shapes(l line) (traits []string) {
 	runs := each(l.samples, func(got line) map[string]string { return randomValues(l, got) })
 	for _, hole := range slices.Sorted(maps.Keys(runs[0])) {
 		values := each(runs, func(run map[string]string) string { return run[hole] })
-		if slices.Contains(m.shaped, hole) || slices.ContainsFunc(values, reserved.MatchString) {
+		if slices.Contains(m.shaped, hole) || slices.ContainsFunc(values, reserved().MatchString) {
 			continue
 		}
 		m.shaped = append(m.shaped, hole)
@@ -122,7 +122,7 @@ func exactTraits(want, got line) (traits []string) {
 
 // escapings covers only constant secrets. Whether a random one has anything to escape is a matter of chance.
 func escapings(want, got line) (traits []string) {
-	if got.secret || !secretPlaceholder.MatchString(want.text) {
+	if got.secret || !secretPlaceholder().MatchString(want.text) {
 		return nil
 	}
 	for _, value := range got.masker.secretValues {

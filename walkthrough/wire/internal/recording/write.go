@@ -2,11 +2,12 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 const (
@@ -111,7 +112,7 @@ func (l line) marked(mark string) string {
 }
 
 // typedValue matches a value that is not a string.
-var typedValue = regexp.MustCompile(
+var typedValue = lazyregexp.New(
 	`^(true|false|null|\{\}|\[\]|-?\d+(\.\d+)?([eE][+-]?\d+)?|<boolean>|<number( [a-z\d -]+)?>)$`)
 
 // fieldLines writes a string of several lines as a block. As in YAML, "|" means that it ends with a line break.
@@ -132,7 +133,7 @@ func (l line) fieldLines() []string {
 			lines = append(lines, blockIndent[len(indent):]+quoteIfNeeded(part))
 		}
 		return lines
-	case typedValue.MatchString(l.text) || strings.IndexAny(l.text, "| ") == 0:
+	case typedValue().MatchString(l.text) || strings.IndexAny(l.text, "| ") == 0:
 		return []string{key + strconv.Quote(l.text)}
 	}
 	return []string{key + quoteIfNeeded(l.text)}

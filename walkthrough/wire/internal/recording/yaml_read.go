@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/varying"
 )
@@ -80,7 +80,7 @@ func printableInYAML(text string) string {
 	}, text)
 }
 
-var yamlError = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+var yamlError = lazyregexp.New(`^yaml: (?:line (\d+): )?`)
 
 func decodeYAML(text []string, above int) ([]leaf, error) {
 	joined := strings.Join(text, "\n") + "\n"
@@ -114,7 +114,7 @@ func decodeYAML(text []string, above int) ([]leaf, error) {
 func errYAML(err error, above int) error {
 	reason := fmt.Sprint(err)
 	number := 0
-	if m := yamlError.FindStringSubmatch(reason); m != nil {
+	if m := yamlError().FindStringSubmatch(reason); m != nil {
 		number, _ = strconv.Atoi(m[1]) // the library omits the first line's number
 		reason = reason[len(m[0]):]
 	}
@@ -180,7 +180,7 @@ func (r *yamlReader) readMembers(n *yaml.Node, key string) error {
 			return r.errorAt(name, "expected the name of a field")
 		}
 		s := segment{name: decodeCharacters(name.Value)}
-		if key == "" && name.Style == 0 && noteKey.MatchString(name.Value) {
+		if key == "" && name.Style == 0 && noteKey().MatchString(name.Value) {
 			s = segment{kind: noteSegment, name: name.Value}
 		}
 		if err := r.read(pair[1], s.below(key), n.Column-1); err != nil {
@@ -203,9 +203,9 @@ func (r *yamlReader) addLeaf(n *yaml.Node, key string, margin int) {
 	case n.Tag == "!!bool":
 		l.text = strings.ToLower(l.text)
 	default:
-		l.typed = n.Style == 0 && typedValue.MatchString(n.Value)
+		l.typed = n.Style == 0 && typedValue().MatchString(n.Value)
 	}
-	if m := partsSyntax.FindStringSubmatch(l.text); m != nil {
+	if m := partsSyntax().FindStringSubmatch(l.text); m != nil {
 		l.text = m[1]
 		l.parts = varying.Pattern(m[2])
 	}

@@ -2,13 +2,14 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // Format 4 spells the fields of a request as one indented YAML map.
@@ -58,7 +59,7 @@ func (w *yamlWriter) node(t *tree) *yaml.Node {
 			n.Content = append(n.Content, plainNode(child.name))
 		default:
 			key := stringNode(child.name)
-			if t.segment == (segment{}) && noteKey.MatchString(child.name) {
+			if t.segment == (segment{}) && noteKey().MatchString(child.name) {
 				key.Style = yaml.DoubleQuotedStyle
 			}
 			n.Content = append(n.Content, key)
@@ -87,12 +88,12 @@ func valueNode(l line) *yaml.Node {
 }
 
 // olderScalar matches what only YAML 1.1, which Kubernetes uses, reads as another type.
-var olderScalar = regexp.MustCompile(`^((?i:y|yes|n|no|on|off)|<<|=|[-+]?\d[\d_]*(:[0-5]?\d)+(\.[\d_]*)?)$`)
+var olderScalar = lazyregexp.New(`^((?i:y|yes|n|no|on|off)|<<|=|[-+]?\d[\d_]*(:[0-5]?\d)+(\.[\d_]*)?)$`)
 
 // stringNode returns a string that takes one line.
 func stringNode(text string) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: encodeCharacters(text, false)}
-	if text == ignoredItem || typedValue.MatchString(text) || olderScalar.MatchString(text) || !isPrintable(text) {
+	if text == ignoredItem || typedValue().MatchString(text) || olderScalar().MatchString(text) || !isPrintable(text) {
 		n.Style = yaml.DoubleQuotedStyle
 	}
 	return n
@@ -100,7 +101,7 @@ func stringNode(text string) *yaml.Node {
 
 // A YAML block has no escapes. For one trailing space, the library would put a whole configuration file on one line.
 // So such a character is written as its code, which also protects it from editors.
-var characterCode = regexp.MustCompile(`<U\+[0-9A-F]{4,6}>|<0x[0-9A-F]{2}>`)
+var characterCode = lazyregexp.New(`<U\+[0-9A-F]{4,6}>|<0x[0-9A-F]{2}>`)
 
 func encodeCharacters(text string, inBlock bool) string {
 	var out strings.Builder
@@ -133,7 +134,7 @@ func decodeCharacters(text string) string {
 	if !strings.Contains(text, "<") {
 		return text
 	}
-	return characterCode.ReplaceAllStringFunc(text, func(code string) string {
+	return characterCode().ReplaceAllStringFunc(text, func(code string) string {
 		n, _ := strconv.ParseInt(code[len("<U+"):len(code)-1], 16, 32) // it has at most six digits
 		if code[1] == 'U' {
 			return string(rune(n))

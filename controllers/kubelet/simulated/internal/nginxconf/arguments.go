@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // interpret checks what a rule's form cannot, and collects what the server needs at its start.
@@ -59,17 +61,17 @@ func checkRoot(d *Directive, b *Block) error {
 var (
 	returnCode   = whole(`0*\d{1,3}`)
 	returnStatus = whole(`[23]\d\d|` + failure)
-	returnURL    = regexp.MustCompile(`^(https?://|\$scheme)`)
+	returnURL    = lazyregexp.New(`^(https?://|\$scheme)`)
 )
 
 // checkReturn also rewrites "return URL" to "return 302 URL".
 func (l *loader) checkReturn(d *Directive) error {
 	switch {
-	case len(d.Args) == 1 && returnURL.MatchString(d.Args[0]):
+	case len(d.Args) == 1 && returnURL().MatchString(d.Args[0]):
 		d.Args = []string{"302", d.Args[0]}
-	case !returnCode.MatchString(d.Args[0]):
+	case !returnCode().MatchString(d.Args[0]):
 		return errorAt(d, "invalid return code %q", d.Args[0])
-	case !returnStatus.MatchString(d.Args[0]):
+	case !returnStatus().MatchString(d.Args[0]):
 		return unsupportedForm(d)
 	}
 	return l.checkVariables(d, d.Args[1:], false)
@@ -78,7 +80,7 @@ func (l *loader) checkReturn(d *Directive) error {
 var (
 	headerName = whole(header)
 	// specialHeaders frame a message, or replace one of nginx's own.
-	specialHeaders = map[string]*regexp.Regexp{
+	specialHeaders = map[string]func() *regexp.Regexp{
 		"add_header":       whole(`(?i)content-length|transfer-encoding|connection|etag|last-modified`),
 		"proxy_set_header": whole(`(?i)content-length|transfer-encoding|expect`),
 	}
@@ -92,20 +94,20 @@ func (l *loader) checkHeader(d *Directive, b *Block) error {
 	repeated := d.Name == "proxy_set_header" && slices.ContainsFunc(b.Own(d.Name), func(other *Directive) bool {
 		return other != d && strings.EqualFold(d.Args[0], "Host") && strings.EqualFold(other.Args[0], "Host")
 	})
-	if repeated || !headerName.MatchString(d.Args[0]) || specialHeaders[d.Name].MatchString(d.Args[0]) {
+	if repeated || !headerName().MatchString(d.Args[0]) || specialHeaders[d.Name]().MatchString(d.Args[0]) {
 		return unsupportedForm(d)
 	}
 	return l.checkVariables(d, d.Args[1:2], false)
 }
 
-var variable = regexp.MustCompile(`\$(\{\w+\}|\w*)`)
+var variable = lazyregexp.New(`\$(\{\w+\}|\w*)`)
 
 // Expand replaces the variables in text. value receives their names in lowercase.
 func Expand(text string, value func(name string) string) string {
 	if !strings.Contains(text, "$") {
 		return text
 	}
-	return variable.ReplaceAllStringFunc(text, func(reference string) string {
+	return variable().ReplaceAllStringFunc(text, func(reference string) string {
 		return value(strings.ToLower(strings.Trim(reference, "${}")))
 	})
 }

@@ -241,7 +241,7 @@ func (r rule) hasForm(d *Directive) bool {
 	cached, _ := forms.Load(r.form)
 	form, found := cached.(*regexp.Regexp)
 	if !found {
-		form = whole(r.form)
+		form = regexp.MustCompile(anchored(r.form))
 		forms.Store(r.form, form)
 	}
 	hasNewline := slices.ContainsFunc(d.Args, func(arg string) bool { return strings.Contains(arg, "\n") })

@@ -15,7 +15,7 @@ var (
 // newUpstream takes the matches of hostAndPort. The port is 0 if there is none.
 func newUpstream(d *Directive, host, portText string) (Upstream, error) {
 	port, ok := parsePort(portText)
-	if !ok && portText != "" || oddNumber.MatchString(host) {
+	if !ok && portText != "" || oddNumber().MatchString(host) {
 		return Upstream{}, unsupportedForm(d)
 	}
 	return Upstream{Host: host, Port: port, At: d}, nil
@@ -31,7 +31,7 @@ func (l *loader) openUpstream(d *Directive) error {
 }
 
 func (l *loader) addUpstream(d *Directive) error {
-	parts := upstreamAddress.FindStringSubmatch(d.Args[0])
+	parts := upstreamAddress().FindStringSubmatch(d.Args[0])
 	if parts == nil {
 		return unsupportedForm(d)
 	}
@@ -45,10 +45,10 @@ func (l *loader) addUpstream(d *Directive) error {
 }
 
 func (l *loader) addProxy(d *Directive) error {
-	if !validScheme.MatchString(d.Args[0]) {
+	if !validScheme().MatchString(d.Args[0]) {
 		return errorAt(d, "invalid URL prefix")
 	}
-	parts := proxyURL.FindStringSubmatch(d.Args[0])
+	parts := proxyURL().FindStringSubmatch(d.Args[0])
 	if parts == nil {
 		return unsupportedForm(d)
 	}

@@ -4,6 +4,8 @@ import (
 	"math"
 	"regexp"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
 // level is a set of the blocks in which a directive may appear.
@@ -157,4 +159,6 @@ var logLevels = []string{"emerg", "alert", "crit", "error", "warn", "notice", "i
 
 func list(form string) string { return `(` + form + `)(\n(` + form + `))*` }
 
-func whole(form string) *regexp.Regexp { return regexp.MustCompile(`^(?:` + form + `)$`) }
+func anchored(form string) string { return `^(?:` + form + `)$` }
+
+func whole(form string) func() *regexp.Regexp { return lazyregexp.New(anchored(form)) }

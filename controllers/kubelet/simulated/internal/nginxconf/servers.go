@@ -23,7 +23,7 @@ func parsePort(text string) (uint16, bool) {
 }
 
 func (l *loader) addListen(d *Directive) error {
-	parts := listenAddress.FindStringSubmatch(d.Args[0])
+	parts := listenAddress().FindStringSubmatch(d.Args[0])
 	if parts == nil {
 		return unsupportedForm(d)
 	}
@@ -43,7 +43,7 @@ func (l *loader) addListen(d *Directive) error {
 		case option == "default_server" || option == "default":
 			listen.Default = true
 		case option == "ipv6only=on" && addr.Is6() && l.config.listening(listen.Addr) == nil:
-		case otherListenOption.MatchString(option):
+		case otherListenOption().MatchString(option):
 			return unsupportedForm(d)
 		default:
 			return errorAt(d, "invalid parameter %q", option)
@@ -63,7 +63,7 @@ func (l *loader) addListen(d *Directive) error {
 
 func (l *loader) addNames(d *Directive) error {
 	for _, name := range d.Args {
-		if !serverName.MatchString(name) || len(name) > maxHashKey {
+		if !serverName().MatchString(name) || len(name) > maxHashKey {
 			return unsupportedForm(d)
 		}
 		l.server.Names = append(l.server.Names, strings.ToLower(name))
