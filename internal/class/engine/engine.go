@@ -54,7 +54,8 @@ type Pool struct {
 type engine struct {
 	*dockerhost.Engine
 	memory int64
-	image  string // the class's image there
+	base   string // the ID of the teacher's image there
+	image  string // the class's image there; base if that already has this build of kuberow
 }
 
 // Open prepares each engine, and proves with a container that it enforces the limits. It removes the class's
@@ -235,6 +236,9 @@ func (p *Pool) prune(ctx context.Context, keep []string, keepImage bool) (failed
 		images, err := e.ImageList(ctx, image.ListOptions{Filters: ours})
 		failed = errors.Join(failed, err)
 		for _, one := range images {
+			if one.ID == e.base { // it has the class's label if the teacher chose an image that an earlier hub left
+				continue
+			}
 			for _, tag := range one.RepoTags {
 				if strings.HasPrefix(tag, p.repository()+":") && (tag != e.image || !keepImage) {
 					_, _ = e.ImageRemove(ctx, tag, image.RemoveOptions{}) // fails while a container uses it

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"archive/tar"
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"debug/elf"
@@ -21,10 +22,12 @@ import (
 	"kuberow/internal/dockerhost"
 )
 
+const programMode = 0o755
+
 func (p *Pool) repository() string { return "kuberow.dev/class-" + p.class }
 
 // buildImage adds kuberow to the teacher's image. Unlike a bind mount, a layer works on remote engines, and the
-// containers still share the program's memory.
+// containers still share the program's memory. If the teacher's image already has this build, it returns that image.
 func (p *Pool) buildImage(ctx context.Context, e *engine, log io.Writer) (string, error) {
 	version, err := e.ServerVersion(ctx)
 	if err != nil {
@@ -35,8 +38,7 @@ func (p *Pool) buildImage(ctx context.Context, e *engine, log io.Writer) (string
 		return "", err
 	}
 	defer func() { _ = binary.Close() }()
-	base, err := p.baseImage(ctx, e, log)
-	if err != nil {
+	if e.base, err = p.baseImage(ctx, e, log); err != nil {
 		return "", err
 	}
 	hash := sha256.New()
@@ -44,18 +46,21 @@ func (p *Pool) buildImage(ctx context.Context, e *engine, log io.Writer) (string
 	if err != nil {
 		return "", err
 	}
-	name := fmt.Sprintf("%s:%.8x", p.repository(), sha256.Sum256(hash.Sum([]byte(base))))
+	name := fmt.Sprintf("%s:%.8x", p.repository(), sha256.Sum256(hash.Sum([]byte(e.base))))
 	if found, err := dockerhost.HasImage(ctx, e.Client, name); found || err != nil {
 		return name, err
 	}
-	_, _ = fmt.Fprintf(log, "Adding kuberow to %s on %s...\n", p.Image, e.Product)
 	config := &container.Config{
-		Image: base, Entrypoint: []string{workspace.Program}, Labels: map[string]string{labelClass: p.class},
+		Image: e.base, Entrypoint: []string{workspace.Program}, Labels: map[string]string{labelClass: p.class},
 	}
 	created, err := e.ContainerCreate(ctx, config, &container.HostConfig{NetworkMode: "none"}, nil, nil, p.newName("image"))
 	if err != nil {
 		return "", fmt.Errorf("create a container: %w", err)
 	}
+	if e.hasProgram(ctx, created.ID, hash.Sum(nil)) {
+		return e.base, e.remove(ctx, created.ID)
+	}
+	_, _ = fmt.Fprintf(log, "Adding kuberow to %s on %s...\n", p.Image, e.Product)
 	layer := tarOf(io.NewSectionReader(binary, 0, size))
 	defer func() { _ = layer.Close() }()
 	if err = e.CopyToContainer(ctx, created.ID, "/", layer, container.CopyToContainerOptions{}); err == nil {
@@ -68,11 +73,34 @@ func (p *Pool) buildImage(ctx context.Context, e *engine, log io.Writer) (string
 	return name, nil
 }
 
+// hasProgram reads the file itself, because a label would also be inherited by an image that replaces the file.
+// A failure counts as false, since adding the program again is harmless.
+func (e *engine) hasProgram(ctx context.Context, id string, digest []byte) bool {
+	archive, _, err := e.CopyFromContainer(ctx, id, workspace.Program)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = archive.Close() }()
+	return isProgram(archive, digest)
+}
+
+// isProgram reports whether a tar file starts with a file that has the SHA-256 digest, and that every user can run.
+func isProgram(archive io.Reader, digest []byte) bool {
+	r := tar.NewReader(archive)
+	header, err := r.Next()
+	if err != nil || header.Mode&0o7777 != programMode {
+		return false
+	}
+	hash := sha256.New()
+	_, err = io.Copy(hash, r)
+	return err == nil && bytes.Equal(hash.Sum(nil), digest)
+}
+
 func tarOf(program *io.SectionReader) io.ReadCloser {
 	layer, fill := io.Pipe()
 	go func() {
 		w := tar.NewWriter(fill)
-		err := w.WriteHeader(&tar.Header{Name: workspace.Program[1:], Mode: 0o755, Size: program.Size()})
+		err := w.WriteHeader(&tar.Header{Name: workspace.Program[1:], Mode: programMode, Size: program.Size()})
 		if err == nil {
 			_, err = io.Copy(w, program)
 		}
