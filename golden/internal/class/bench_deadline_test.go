@@ -14,7 +14,7 @@ import (
 func BenchmarkDeadline(b *testing.B) {
 	for _, containers := range []string{"running", "stopped"} {
 		b.Run(containers, func(b *testing.B) {
-			h := newHub(b, "rollout", "--max-students", fmt.Sprint(*students), "--idle-timeout", "2h").start()
+			h := newHubOn(b, image, "rollout", "--max-students", fmt.Sprint(*students), "--idle-timeout", "2h").start()
 			for i := range *students {
 				s := h.join(fmt.Sprint("Student ", i))
 				for _, line := range rolloutSolution {

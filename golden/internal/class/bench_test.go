@@ -44,7 +44,7 @@ func percentile(values []float64, p int) float64 {
 
 // BenchmarkClass joins students one after another to lesson 2, and lets some of them type. It needs a local engine.
 func BenchmarkClass(b *testing.B) {
-	h := newHub(b, "2", "--max-students", fmt.Sprint(*students), "--idle-timeout", "2h").start()
+	h := newHubOn(b, image, "2", "--max-students", fmt.Sprint(*students), "--idle-timeout", "2h").start()
 	var all []*student
 	var joins, keys, commands []float64
 	for i := range *students {

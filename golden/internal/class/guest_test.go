@@ -6,7 +6,7 @@ import "testing"
 
 // TestOneStudent is as much of a class as the emulated machine of make guest has time for.
 func TestOneStudent(t *testing.T) {
-	h := newHub(t, "--memory", "512", "--processes", "100", "--cpus", "1").start()
+	h := newHubOn(t, image, "--memory", "512", "--processes", "100", "--cpus", "1").start()
 	ada := h.join("Ada")
 	ada.expect("kubectl create configmap mine", "configmap/mine created")
 	ada.expect("cat /proc/self/attr/current", `^docker-default \(enforce\)$`)

@@ -6,7 +6,6 @@ package class
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -19,16 +18,10 @@ import (
 	"testing"
 	"time"
 
-	"kuberow/docker/dockertest"
 	"kuberow/golden/internal/e2e"
 )
 
-const (
-	image    = "kuberow.test/class:1"
-	patience = 3 * time.Minute
-)
-
-var importImage = sync.OnceValue(func() error { return dockertest.Busybox(context.Background(), image) })
+const patience = 3 * time.Minute
 
 // text is a buffer that one goroutine fills while another reads it.
 type text struct {
@@ -120,12 +113,15 @@ type hub struct {
 	transport      http.Transport
 }
 
+// newHub uses an image that already has kuberow, which saves the engine several seconds at each start.
 func newHub(t testing.TB, args ...string) *hub {
-	if os.Getenv("KUBEROW_E2E") == "" || !dockertest.Answers(t) {
-		t.Skip("needs Docker and the binaries that make test builds")
-	}
-	check(t, importImage())
-	h := &hub{t: t, dir: t.TempDir(), args: append([]string{"class", "serve", "--image", image, "--port", "0"}, args...)}
+	return newHubOn(t, sharedImage(t), args...)
+}
+
+func newHubOn(t testing.TB, base string, args ...string) *hub {
+	needEngine(t)
+	args = append([]string{"class", "serve", "--image", base, "--port", "0"}, args...)
+	h := &hub{t: t, dir: t.TempDir(), args: args}
 	t.Cleanup(func() {
 		h.stop(syscall.SIGTERM)
 		if t.Failed() {

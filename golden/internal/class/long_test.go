@@ -217,7 +217,7 @@ func TestOwnLessonAndLabOverTLS(t *testing.T) {
 }
 
 func TestUnsafeStartsAreRejected(t *testing.T) {
-	newHub(t)
+	needEngine(t)
 	source := docker(t, "create", image)
 	docker(t, "commit", "--change", "VOLUME /data", source, "kuberow.test/volume")
 	defer docker(t, "rmi", "kuberow.test/volume")

@@ -22,8 +22,9 @@ func (h *hub) containerOf(student int) string {
 		"{{.Names}}")
 }
 
+// As for a real class, the hub must add kuberow to the image here.
 func TestClassSurvivesTheHub(t *testing.T) {
-	h := newHub(t, "rollout").start()
+	h := newHubOn(t, image, "rollout").start()
 	ada := h.join("Ada")
 	grace := h.join("Grace")
 	for _, line := range rolloutSolution {

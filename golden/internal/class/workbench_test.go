@@ -100,7 +100,7 @@ func buildExampleImage(t *testing.T, name string) {
 
 func TestExampleImage(t *testing.T) {
 	const name = "kuberow.test/class-tools:1"
-	h := newHub(t, "--image", name)
+	h := newHubOn(t, name)
 	buildExampleImage(t, name)
 	ada := h.start().join("Ada")
 	ada.expect("echo $BASH_VERSION", `^5\.`)
