@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"kuberow/internal/base/archive"
 	"kuberow/internal/class/workspace"
@@ -156,7 +157,7 @@ func (a *assignment) prepare(ctx context.Context) error {
 
 func (a *assignment) open(ctx context.Context) (e exercise.Exercise, err error) {
 	if a.Source == nil {
-		return exercise.Open(ctx, exercise.Name{Kind: a.Kind, ID: a.Name})
+		return openBuiltIn(ctx, exercise.Name{Kind: a.Kind, ID: a.Name})
 	}
 	if err := exercise.CheckID(a.Name); err != nil {
 		return nil, err
@@ -169,6 +170,21 @@ func (a *assignment) open(ctx context.Context) (e exercise.Exercise, err error) 
 		}
 		return err
 	})
+	return e, err
+}
+
+// parsedLessons caches built-in lessons by name, because each start and each preview of a schedule reads them all.
+// The binary bounds their size.
+var parsedLessons sync.Map
+
+func openBuiltIn(ctx context.Context, name exercise.Name) (exercise.Exercise, error) {
+	if cached, found := parsedLessons.Load(name); found {
+		return cached.(exercise.Exercise), nil
+	}
+	e, err := exercise.Open(ctx, name)
+	if err == nil && name.Kind == lessonKind {
+		parsedLessons.Store(name, e)
+	}
 	return e, err
 }
 
