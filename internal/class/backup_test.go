@@ -25,7 +25,7 @@ func TestBackupOfARunningHub(t *testing.T) {
 }
 
 func TestBackupGetsNoOtherFilesJournal(t *testing.T) {
-	c := newCourse(t)
+	c := newCourse(t).skipMarks()
 	backup := c.must("GET backup", "")
 	tx := c.db.MustBegin()
 	tx.MustExec(`UPDATE work SET home = zeroblob(5e6)`) // more than the cache holds, so SQLite writes to the file
@@ -64,7 +64,7 @@ func TestBackupGetsNoOtherFilesJournal(t *testing.T) {
 func TestRenamedClassKeepsItsContainersBesideItsBackup(t *testing.T) {
 	for name, isOpened := range map[string]bool{"new backup": false, "backup in use": true} {
 		t.Run(name, func(t *testing.T) {
-			c := newCourse(t)
+			c := newCourse(t).skipMarks()
 			c.db.MustExec(`UPDATE student SET container = 'unsaved'`)
 			backup := c.must("GET backup", "")
 			check(t, c.db.Close())

@@ -7,7 +7,7 @@ import (
 )
 
 func TestCorrectionMustGradeStoredWork(t *testing.T) {
-	c := newCourse(t)
+	c := newCourse(t).skipMarks()
 	check(t, c.store(c.grace.ID, 2, []byte("no version grades this"), false))
 	dir := filepath.Join(t.TempDir(), "rollout")
 	check(t, os.CopyFS(dir, os.DirFS("../../walkthrough/labs/rollout")))

@@ -59,6 +59,13 @@ func newCourse(t *testing.T) *course {
 	return c
 }
 
+// skipMarks spares a test that looks for no copies a run of the grader, which would read Ada's released submission
+// again for its marks.
+func (c *course) skipMarks() *course {
+	c.db.MustExec(`UPDATE submission_detail SET marks = '[]'`)
+	return c
+}
+
 func (c *course) setTime(utc string) {
 	now, err := parseLocalTime(utc, "UTC")
 	check(c.t, err)

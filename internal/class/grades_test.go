@@ -101,7 +101,7 @@ func TestCollectedWorkIsNotShownAsSubmitted(t *testing.T) {
 }
 
 func TestStartingOverDoesNotHideASolution(t *testing.T) {
-	c := newCourse(t)
+	c := newCourse(t).skipMarks()
 	const id = 4
 	c.must("POST assignments/4/open", "true")
 	expect(t, c.as(c.ada, "POST /api/open", `{"assignment": 4}`), 200, "")

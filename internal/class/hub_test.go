@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/jmoiron/sqlx"
@@ -48,6 +49,17 @@ func newHub(t *testing.T, assign ...string) *hub {
 	return h
 }
 
+// handlers has the routes of each hub, because building them takes longer than most requests.
+var handlers sync.Map
+
+func (h *hub) cachedRoutes() http.Handler {
+	routes, found := handlers.Load(h)
+	if !found {
+		routes, _ = handlers.LoadOrStore(h, h.routes())
+	}
+	return routes.(http.Handler)
+}
+
 // send takes a request line such as "GET /", a body, and pairs of header names and values.
 func (h *hub) send(line, body string, headers ...string) *httptest.ResponseRecorder {
 	method, path, _ := strings.Cut(line, " ")
@@ -57,7 +69,7 @@ func (h *hub) send(line, body string, headers ...string) *httptest.ResponseRecor
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
 	}
-	h.routes().ServeHTTP(w, r)
+	h.cachedRoutes().ServeHTTP(w, r)
 	return w
 }
 
