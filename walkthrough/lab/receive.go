@@ -15,6 +15,7 @@ import (
 	"os"
 	"path"
 	"strings"
+	"sync"
 
 	"github.com/jmoiron/sqlx"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -52,6 +53,28 @@ const receiptTable = `CREATE TABLE ` + receipt.Row + ` (text TEXT NOT NULL)`
 
 // makeEmpty makes the file that each hand-in begins with.
 func makeEmpty(ctx context.Context, path string) error {
+	emptyFile.Lock()
+	defer emptyFile.Unlock()
+	if emptyFile.content != nil {
+		return os.WriteFile(path, emptyFile.content, 0o600)
+	}
+	if err := createEmpty(ctx, path); err != nil {
+		return err
+	}
+	content, err := os.ReadFile(path)
+	if err == nil {
+		emptyFile.content = content
+	}
+	return err
+}
+
+// emptyFile is the first result of createEmpty. Installing the views is slow, and a class's hub grades many times.
+var emptyFile struct {
+	sync.Mutex
+	content []byte
+}
+
+func createEmpty(ctx context.Context, path string) error {
 	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: path, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
