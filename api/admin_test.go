@@ -14,7 +14,7 @@ import (
 
 // TestNoPageBecomesAdministrator: a browser sends to loopback what any page asks it to.
 func TestNoPageBecomesAdministrator(t *testing.T) {
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Authenticator = nil })
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Authenticator = nil })
 	door := s.LocalAdmin()
 	for name, c := range map[string]struct {
 		method, host string
@@ -55,7 +55,7 @@ func TestNoPageBecomesAdministrator(t *testing.T) {
 // TestCredentialsEndAtTheDoor: what is behind it can be a pod.
 func TestCredentialsEndAtTheDoor(t *testing.T) {
 	var passed []string
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.Connect = http.HandlerFunc(func(_ http.ResponseWriter, req *http.Request) {
 			for name := range req.Header {
 				passed = append(passed, name)

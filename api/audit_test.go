@@ -40,7 +40,7 @@ func TestAuditTellsWhatThePolicyWants(t *testing.T) {
 	}
 	var out memory
 	audit := &api.Audit{Policy: policy.NewPolicyRuleEvaluator(p), Sink: api.NewAuditLog(&out, slog.New(slog.DiscardHandler))}
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.Audit = audit
 		c.Prefixes = map[string]http.Handler{"/boom": http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("boom") })}
 	})
@@ -107,7 +107,7 @@ func TestAuditTellsObjectsAsTheyWereRead(t *testing.T) {
 	}
 	var out memory
 	audit := &api.Audit{Policy: policy.NewPolicyRuleEvaluator(p), Sink: api.NewAuditLog(&out, slog.New(slog.DiscardHandler))}
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Audit = audit })
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Audit = audit })
 	requests := []struct{ verb, path, contentType, body, want string }{
 		{"POST", "/api/v1/namespaces/default/secrets", "application/yaml", "metadata: {name: s}\ndata: {a: Yg==}\n",
 			`{"kind":"Secret","apiVersion":"v1","metadata":{"name":"s"},"data":{"a":"Yg=="},"type":"Opaque"}`},

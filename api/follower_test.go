@@ -42,7 +42,7 @@ func TestCreateInANamespaceThatArrivesWhileTheStoreCatchesUp(t *testing.T) {
 			post := func(path, name string) (int, string) {
 				return s.Do("POST", path, `{"metadata": {"name": "`+name+`"}}`, "Content-Type", "application/json")
 			}
-			s = apitest.Start(t, core.Resources(), func(config *api.Config) {
+			s = apitest.StartWithoutViews(t, core.Resources(), func(config *api.Config) {
 				plugins, err := admission.Default(admission.Options{Source: config.Store})
 				if err != nil {
 					t.Fatal(err)

@@ -30,7 +30,7 @@ func (w waiting) ServeHTTP(rw http.ResponseWriter, req *http.Request) {
 
 func TestMoreThanInflightIsRefused(t *testing.T) {
 	slow := waiting{make(chan struct{}), make(chan struct{})}
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.MaxInflight, c.MaxMutatingInflight = 1, 1
 		c.Prefixes = map[string]http.Handler{"/slow": slow}
 	})
@@ -63,7 +63,7 @@ func TestMoreThanInflightIsRefused(t *testing.T) {
 
 func TestRequestsEnd(t *testing.T) {
 	slow := waiting{make(chan struct{}, 1), make(chan struct{})}
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.RequestTimeout = 100 * time.Millisecond
 		c.Prefixes = map[string]http.Handler{"/slow": slow}
 	})

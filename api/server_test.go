@@ -57,7 +57,7 @@ func get(t *testing.T, s *apitest.Server, path string, headers ...string) *http.
 }
 
 func TestPages(t *testing.T) {
-	s := apitest.Start(t, core.Resources(), nil)
+	s := apitest.StartWithoutViews(t, core.Resources(), nil)
 	for path, want := range map[string]struct {
 		code int
 		body string
@@ -93,7 +93,7 @@ func TestPages(t *testing.T) {
 }
 
 func TestNotReadyUntilSaid(t *testing.T) {
-	s := apitest.Start(t, core.Resources(), nil)
+	s := apitest.StartWithoutViews(t, core.Resources(), nil)
 	if err := s.Shutdown(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -106,12 +106,12 @@ func TestNotReadyUntilSaid(t *testing.T) {
 }
 
 func TestTheDoor(t *testing.T) {
-	closed := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Authenticator = nobody{} })
+	closed := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Authenticator = nobody{} })
 	code, body := closed.Do("GET", configmaps, "")
 	if code != 401 || !strings.Contains(body, `"reason":"Unauthorized"`) {
 		t.Errorf("nobody: %d %s", code, body)
 	}
-	guarded := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Authorizer = nothing{} })
+	guarded := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Authorizer = nothing{} })
 	resp := get(t, guarded, configmaps, "Authorization", "Bearer alice")
 	b, _ := io.ReadAll(resp.Body)
 	var status struct{ Message string }
@@ -126,7 +126,7 @@ func TestTheDoor(t *testing.T) {
 
 // TestPanic: a handler that panics costs its own request a 500, and no other.
 func TestPanic(t *testing.T) {
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.Prefixes = map[string]http.Handler{"/boom": http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("boom") })}
 	})
 	code, body := s.Do("GET", "/boom", "")
@@ -139,7 +139,7 @@ func TestPanic(t *testing.T) {
 }
 
 func TestLargeBodies(t *testing.T) {
-	s := apitest.Start(t, core.Resources(), nil)
+	s := apitest.StartWithoutViews(t, core.Resources(), nil)
 	secret := func(n int) string {
 		return `{"kind":"Secret","apiVersion":"v1","metadata":{"name":"s"},"type":"x/y","stringData":{"k":"` + strings.Repeat("x", n) + `"}}`
 	}
@@ -189,7 +189,7 @@ func TestTheDoorSpeaks(t *testing.T) {
 	}
 	var out memory
 	log := &api.Audit{Policy: policy.NewPolicyRuleEvaluator(p), Sink: api.NewAuditLog(&out, slog.New(slog.DiscardHandler))}
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Audit, c.Authenticator = log, talkative{} })
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Audit, c.Authenticator = log, talkative{} })
 	resp := get(t, s, configmaps)
 	if got := resp.Header.Values("Warning"); len(got) != 1 || got[0] != `299 - "take another token"` {
 		t.Errorf("warnings %q", got)
@@ -204,7 +204,7 @@ func TestTheDoorSpeaks(t *testing.T) {
 }
 
 func TestUnservedHandlesUnregisteredVersions(t *testing.T) {
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.Unserved = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusTeapot) })
 	})
 	for path, want := range map[string]int{"/apis/example.com/v1/things": 418, "/api/v1/things": 404, configmaps: 200} {
@@ -216,7 +216,7 @@ func TestUnservedHandlesUnregisteredVersions(t *testing.T) {
 
 func TestRequestIsForwardedIfStoreLocksWhileItWaits(t *testing.T) {
 	var locked atomic.Bool
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.Fresh = func(req *http.Request) error {
 			if req.URL.Path != configmaps {
 				return nil

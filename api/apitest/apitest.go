@@ -41,6 +41,20 @@ type Server struct {
 // Start starts a server for resources. change may alter its configuration; nil leaves it.
 func Start(t testing.TB, resources []*kinds.Resource, change func(*api.Config)) *Server {
 	t.Helper()
+	return start(t, resources, change, tables.Install)
+}
+
+// StartWithoutViews is Start for a test that requests no Table and queries no view. It takes a quarter of the time,
+// because each connection to a database first parses all of its views.
+func StartWithoutViews(t testing.TB, resources []*kinds.Resource, change func(*api.Config)) *Server {
+	t.Helper()
+	return start(t, resources, change, func(context.Context, tables.DB) error { return nil })
+}
+
+type installer func(context.Context, tables.DB) error
+
+func start(t testing.TB, resources []*kinds.Resource, change func(*api.Config), install installer) *Server {
+	t.Helper()
 	quiet := slog.New(slog.NewTextHandler(io.Discard, nil))
 	store := storetest.Open(t)
 	node, err := raftlog.Start(t.Context(), store, raftlog.Options{Logger: quiet})
@@ -52,7 +66,7 @@ func Start(t testing.TB, resources []*kinds.Resource, change func(*api.Config)) 
 			t.Errorf("stop log: %v", err)
 		}
 	})
-	err = store.WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) })
+	err = store.WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error { return install(ctx, db) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -115,7 +115,7 @@ func TestRoutes(t *testing.T) {
 
 // TestForms: a clause of Accept that cannot be served is passed over, and what nothing can serve is 406.
 func TestForms(t *testing.T) {
-	s := start(t)
+	s := startWithViews(t)
 	want(t, s, 201, "POST", configmaps, configMap("a", "", ""))
 	const protobufTable = "application/vnd.kubernetes.protobuf;as=Table;v=v1;g=meta.k8s.io"
 	for _, c := range []struct {
@@ -142,7 +142,7 @@ func TestForms(t *testing.T) {
 
 // TestCellsOfWhatIsNotStored: a dry run and a bookmark have the cells that the view would show.
 func TestCellsOfWhatIsNotStored(t *testing.T) {
-	s := start(t)
+	s := startWithViews(t)
 	cells := func(o object) string {
 		rows, _ := o.at("rows").([]any)
 		return fmt.Sprint(rows[0].(map[string]any)["cells"])

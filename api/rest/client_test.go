@@ -158,7 +158,7 @@ func TestAdmissionStages(t *testing.T) {
 			return nil
 		}},
 	}
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Admission = plugins })
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Admission = plugins })
 	o := want(t, s, 201, "POST", configmaps, configMap("a", "", ""))
 	if o.text("data", "mark") != "1" {
 		t.Errorf("not mutated: %v", o)
@@ -234,7 +234,7 @@ func TestCompactedReads(t *testing.T) {
 // in the present, though the history is there.
 func TestOldTokens(t *testing.T) {
 	var late atomic.Int64
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
 		c.Clock = func() time.Time { return time.Unix(1_800_000_000, 0).Add(time.Duration(late.Load())) }
 	})
 	many(t, s, 4)
@@ -257,7 +257,7 @@ func TestOldTokens(t *testing.T) {
 // TestManagedFieldsTime: the entries carry the request's time, so that a run can be repeated exactly.
 func TestManagedFieldsTime(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	s := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Clock = func() time.Time { return at } })
+	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Clock = func() time.Time { return at } })
 	o := want(t, s, 201, "POST", configmaps, configMap("a", "", `"k":"1"`))
 	b, _ := json.Marshal(o.at("metadata"))
 	if n := strings.Count(string(b), "2026-01-02T03:04:05Z"); n != 2 {
@@ -270,7 +270,7 @@ func TestOldestManagersAreJoinedOnAnyDay(t *testing.T) {
 	for _, year := range []int{2001, time.Now().Year() + 1} {
 		began := time.Date(year, 2, 28, 23, 59, 55, 0, time.UTC)
 		now := began
-		s := apitest.Start(t, core.Resources(), func(c *api.Config) { c.Clock = func() time.Time { return now } })
+		s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) { c.Clock = func() time.Time { return now } })
 		o := want(t, s, 201, "POST", configmaps+"?fieldManager=m0", configMap("a", "", `"k0":"v"`))
 		for i := 1; i <= 12; i++ {
 			now = began.Add(time.Duration(i) * time.Second)
@@ -294,7 +294,7 @@ func TestOldestManagersAreJoinedOnAnyDay(t *testing.T) {
 
 // TestEventsAreLeased: an event is put under a lease of --event-ttl, one for all that come within a minute.
 func TestEventsAreLeased(t *testing.T) {
-	s := apitest.Start(t, core.Resources(), nil)
+	s := apitest.StartWithoutViews(t, core.Resources(), nil)
 	for i := range 3 {
 		want(t, s, 201, "POST", "/api/v1/namespaces/default/events",
 			fmt.Sprintf(`{"metadata":{"name":"e%d"},"involvedObject":{"namespace":"default","kind":"Pod","name":"p"},"reason":"R","type":"Normal"}`, i))

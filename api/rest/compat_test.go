@@ -43,7 +43,7 @@ func TestDeprecatedKindHelpers(t *testing.T) {
 	res.Subresources = []*kinds.Subresource{common.UnprintedStatus(res.Hub.GVK, strategy), common.Scale(&kinds.Scale{
 		Get: func(obj runtime.Object) (int32, int32, string, error) { return *obj.(*rc).Spec.Replicas, 0, "", nil },
 	})}
-	s := apitest.Start(t, kinds.Table([]*kinds.Resource{res}), nil)
+	s := apitest.StartWithoutViews(t, kinds.Table([]*kinds.Resource{res}), nil)
 	const path = "/api/v1/namespaces/default/replicationcontrollers"
 	want(t, s, 422, "POST", path, `{"metadata":{"name":"bad"}}`)
 	want(t, s, 201, "POST", path, `{"metadata":{"name":"a"}}`)

@@ -16,6 +16,7 @@ import (
 
 	"kuberow/api"
 	"kuberow/api/apitest"
+	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
 )
 
@@ -50,8 +51,14 @@ type frozenServer struct {
 }
 
 func startFrozen(t *testing.T, change func(*api.Config)) *frozenServer {
+	return startFrozenWith(t, apitest.StartWithoutViews, change)
+}
+
+type starter func(testing.TB, []*kinds.Resource, func(*api.Config)) *apitest.Server
+
+func startFrozenWith(t *testing.T, start starter, change func(*api.Config)) *frozenServer {
 	s := &frozenServer{}
-	s.Server = apitest.Start(t, builtin.Resources(), func(c *api.Config) {
+	s.Server = start(t, builtin.Resources(), func(c *api.Config) {
 		c.Clock = func() time.Time { return time.Date(2100, 1, 1, 0, 0, int(s.seconds.Load()), 0, time.UTC) }
 		if change != nil {
 			change(c)

@@ -96,7 +96,7 @@ func TestKindWithoutAStrategy(t *testing.T) {
 			plain = append(plain, &bare)
 		}
 	}
-	s := &frozenServer{Server: apitest.Start(t, plain, nil)}
+	s := &frozenServer{Server: apitest.StartWithoutViews(t, plain, nil)}
 	s.play(t, []exchange{
 		{"POST configmaps", "metadata: {name: A_}", 422, "RFC 1123"},
 		{"POST configmaps", "metadata: {name: a}", 201, ""},

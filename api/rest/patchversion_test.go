@@ -13,7 +13,7 @@ import (
 // A JSON or merge patch may change the version of the object: what comes out is read in that version, also of another
 // group that serves the same kind. The answer is in the version of the URL.
 func TestPatchesChangeTheVersion(t *testing.T) {
-	s := apitest.Start(t, slices.Concat(core.Resources(), autoscaling.Resources(), events.Resources()), nil)
+	s := apitest.StartWithoutViews(t, slices.Concat(core.Resources(), autoscaling.Resources(), events.Resources()), nil)
 	const scalers = "/namespaces/default/horizontalpodautoscalers"
 	want(t, s, 201, "POST", "/apis/autoscaling/v1"+scalers, `{"metadata":{"name":"h"},"spec":{"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"d"},"maxReplicas":3}}`,
 		"Content-Type", "application/json")

@@ -46,7 +46,7 @@ func (b *between) Propose(ctx context.Context, cmd *sqlstore.Command) (*sqlstore
 // racing starts a server with admission and all kinds, and the namespaces default and tenant.
 func racing(t *testing.T, change func(*api.Config)) (*apitest.Server, *between) {
 	b := &between{}
-	s := apitest.Start(t, builtin.Resources(), func(c *api.Config) {
+	s := apitest.StartWithoutViews(t, builtin.Resources(), func(c *api.Config) {
 		plugins, err := admission.Default(admission.Options{Source: c.Store})
 		if err != nil {
 			t.Fatal(err)

@@ -165,7 +165,7 @@ func TestListVersions(t *testing.T) {
 }
 
 func TestRepresentations(t *testing.T) {
-	s := start(t)
+	s := startWithViews(t)
 	many(t, s, 2)
 	table := want(t, s, 200, "GET", configmaps, "", "Accept", "application/json;as=Table;v=v1;g=meta.k8s.io")
 	rows, _ := table.at("rows").([]any)
@@ -192,7 +192,7 @@ func TestRepresentations(t *testing.T) {
 }
 
 func TestEmptyTables(t *testing.T) {
-	s := start(t)
+	s := startWithViews(t)
 	const none = "?labelSelector=no%3Dsuch"
 	for path, rows := range map[string]string{
 		configmaps: "[]", "/api/v1/namespaces/default/pods": "[]",
@@ -206,7 +206,7 @@ func TestEmptyTables(t *testing.T) {
 }
 
 func TestWhatIsAccepted(t *testing.T) {
-	s := start(t)
+	s := startWithViews(t)
 	const pods, table = "/api/v1/namespaces/default/pods", "application/json;as=Table;v=v1;g=meta.k8s.io"
 	for _, c := range []struct {
 		path, accept string
@@ -325,7 +325,7 @@ func TestWatchInitialEvents(t *testing.T) {
 }
 
 func TestWatchTable(t *testing.T) {
-	s := start(t)
+	s := startWithViews(t)
 	many(t, s, 2)
 	next := watch(t, s, "", "Accept", "application/json;as=Table;v=v1;g=meta.k8s.io")
 	_, first := next()

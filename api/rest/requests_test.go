@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/api/apitest"
 	"kuberow/api/simulate"
 )
 
@@ -92,7 +93,7 @@ func TestRequestSizeLimits(t *testing.T) {
 }
 
 func TestReadOptions(t *testing.T) {
-	s := startFrozen(t, nil)
+	s := startFrozenWith(t, apitest.Start, nil)
 	for _, name := range []string{"a", "b"} {
 		s.play(t, []exchange{
 			{"POST configmaps", configMap(name, "", ""), 201, ""},

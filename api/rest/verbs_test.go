@@ -23,6 +23,10 @@ const configmaps = "/api/v1/namespaces/default/configmaps"
 
 // start starts a server with the core and apps kinds.
 func start(t testing.TB) *apitest.Server {
+	return apitest.StartWithoutViews(t, append(core.Resources(), apps.Resources()...), nil)
+}
+
+func startWithViews(t testing.TB) *apitest.Server {
 	return apitest.Start(t, append(core.Resources(), apps.Resources()...), nil)
 }
 
@@ -381,7 +385,7 @@ func TestNamesThatAreNoPartOfAKey(t *testing.T) {
 
 // TestWhatIsNotStoredSaysItsKind, also when the request did not, the first time and later.
 func TestWhatIsNotStoredSaysItsKind(t *testing.T) {
-	s := apitest.Start(t, authentication.Resources(), func(c *api.Config) { c.Cluster.Access = noTokens{} })
+	s := apitest.StartWithoutViews(t, authentication.Resources(), func(c *api.Config) { c.Cluster.Access = noTokens{} })
 	for range 2 {
 		if o := want(t, s, 201, "POST", "/apis/authentication.k8s.io/v1/tokenreviews", `{"spec":{"token":"t"}}`); o.text("kind") != "TokenReview" {
 			t.Errorf("answered %v", o)

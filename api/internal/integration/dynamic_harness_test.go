@@ -75,7 +75,7 @@ func startWithPlugins(t *testing.T, enable []string, change func(*api.Config)) *
 	c.hook.TLS, c.bundle = certificate(t)
 	c.hook.StartTLS()
 	t.Cleanup(c.hook.Close)
-	c.Server = apitest.Start(t, builtin.Resources(), func(config *api.Config) {
+	c.Server = apitest.StartWithoutViews(t, builtin.Resources(), func(config *api.Config) {
 		var err error
 		change(config)
 		config.Connect = http.NotFoundHandler()
