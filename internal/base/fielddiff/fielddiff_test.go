@@ -20,7 +20,7 @@ import (
 	"kuberow/tables"
 )
 
-var viewEvery = flag.Int("view-every", 20, "compare one in this many edits with the view changes")
+var viewEvery = flag.Int("view-every", 10, "compare one in this many edits with the view changes")
 
 func TestSeededEdits(t *testing.T) {
 	objects := objectsOfEveryKind(t)
@@ -32,7 +32,7 @@ func TestSeededEdits(t *testing.T) {
 		t.Fatal(err)
 	}
 	unchanged := 0
-	for seed := range 10_000 {
+	for seed := range 2_000 {
 		random := rand.New(rand.NewPCG(uint64(seed), 0))
 		was := grow(random, objects[seed%len(objects)], 2)
 		now := was

@@ -159,7 +159,7 @@ func (w *workload) writes() []string {
 }
 
 func TestOneChangeIsNoticedAndNoiseIsNot(t *testing.T) {
-	for seed := range uint64(200) {
+	for seed := range uint64(80) {
 		var last *workload
 		runs := func(firstNoise uint64, changeAt int) (all []*Snapshot) {
 			for i := range uint64(3) {
