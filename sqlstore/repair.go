@@ -33,7 +33,7 @@ type schemaChange struct {
 	emptied string // the table that fix recreates, if any
 	fatal   bool
 
-	expected bool // an earlier release wrote the file without the object, so this is not reported
+	expected bool // an earlier release wrote the file that way, so this is not reported
 }
 
 // recreatable maps each table that is derived or local to the statement that initializes it, if it needs one.
@@ -58,6 +58,7 @@ func schemaChanges(ctx context.Context, db sqlx.QueryerContext) (changes []schem
 		c := schemaChange{detail: want.String() + " is missing", expected: !exists && want.isOptional()}
 		if exists {
 			c.detail = want.String() + " was changed"
+			c.expected = got.definedAs(formerStatementTrigger)
 		}
 		switch {
 		case exists && got.Type != want.Type:

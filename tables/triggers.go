@@ -44,10 +44,13 @@ END`, t.Name, column, key, nameStatement("UPDATE "+t.Name))})
 }
 
 // nameStatement records which statement made the proposal that a trigger has just inserted. SQLite's time stands
-// still during a statement, so it tells two apart unless they begin in the same millisecond.
+// still during a statement, so it tells two apart unless they begin in the same millisecond. Unlike for an INSERT INTO
+// proposal, total_changes() does not help: a statement on a view changes no rows of its own.
+//
+// It uses an upsert, because the conflict clause of the user's statement would override a REPLACE.
 func nameStatement(command string) string {
-	return "REPLACE INTO proposal_statement (id, command, run) VALUES (last_insert_rowid(), " + text(command) +
-		", strftime('%s %f', 'now'));"
+	return "INSERT INTO proposal_statement (id, command, run) VALUES (last_insert_rowid(), " + text(command) +
+		", strftime('%s %f', 'now')) ON CONFLICT (id) DO UPDATE SET command = excluded.command, run = excluded.run;"
 }
 
 // rejectInsert replaces SQLite's error, which does not say what to do. It yields to a user's own trigger.
