@@ -45,6 +45,7 @@ func damages(object, value []byte) bool {
 // The field reveals nothing of the values.
 func CompareReadability(was, now []byte) []Field {
 	switch {
+	case hasMetadata(was) == hasMetadata(now): // the usual case, for which damages would parse each value again
 	case damages(was, now):
 		return []Field{{Path: wholeValue, Was: readable, Now: unreadable}}
 	case damages(now, was):
