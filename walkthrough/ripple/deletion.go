@@ -160,14 +160,19 @@ func RequestedBy(ctx context.Context, db sqlx.QueryerContext, chain []Row, i int
 // DeletionAt explains an object's deletion as of one of its rows. It returns nil if the object was not terminating by
 // then, or was deleted at once.
 func DeletionAt(ctx context.Context, db sqlx.QueryerContext, id int64) (*Deletion, error) {
-	versions, requested, err := terminatingVersions(ctx, db, id)
+	return (&Tracer{DB: db}).DeletionAt(ctx, id)
+}
+
+// DeletionAt is the function [DeletionAt], and takes its chains from the loaded rows.
+func (t *Tracer) DeletionAt(ctx context.Context, id int64) (*Deletion, error) {
+	versions, requested, err := terminatingVersions(ctx, t.DB, id)
 	if err != nil || versions == nil {
 		return nil, err
 	}
 	d := &Deletion{}
 	request := versions[0]
 	if requested {
-		if d.Request, err = causesOf(ctx, db, request.id); err != nil {
+		if d.Request, err = t.causesOf(ctx, request.id); err != nil {
 			return nil, err
 		}
 	}
@@ -184,7 +189,7 @@ func DeletionAt(ctx context.Context, db sqlx.QueryerContext, id int64) (*Deletio
 				still = append(still, name)
 				continue
 			}
-			chain, err := causesOf(ctx, db, v.id)
+			chain, err := t.causesOf(ctx, v.id)
 			if err != nil {
 				return nil, err
 			}
