@@ -38,7 +38,7 @@ func (p *Page) links(ctx context.Context, chain []ripple.Row) (links []link, err
 		if i == 0 {
 			continue
 		}
-		if l.Requested, err = ripple.RequestedBy(ctx, p.store.Reader(), chain, i); err != nil {
+		if l.Requested, err = ripple.RequestedBy(ctx, p.db, chain, i); err != nil {
 			return nil, err
 		}
 	}
@@ -50,7 +50,7 @@ func (p *Page) change(ctx context.Context, r *ripple.Row) (string, error) {
 	if what, ok := p.changes.Get(r.ID); ok {
 		return what, nil
 	}
-	what, _, err := ripple.Change(ctx, p.store.Reader(), r)
+	what, _, err := ripple.Change(ctx, p.db, r)
 	if err == nil {
 		p.changes.Put(r.ID, what, cacheEntryBytes+len(what))
 	}
@@ -59,7 +59,7 @@ func (p *Page) change(ctx context.Context, r *ripple.Row) (string, error) {
 
 // deletionStages explains the deletion of a row's object up to that row, so the response never changes.
 func (p *Page) deletionStages(ctx context.Context, id int64) ([]stage, error) {
-	deletion, err := ripple.DeletionAt(ctx, p.store.Reader(), id)
+	deletion, err := p.tracer.DeletionAt(ctx, id)
 	if err != nil || deletion == nil || len(deletion.Holds) == 0 {
 		return nil, err
 	}

@@ -1,11 +1,9 @@
 package page_test
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -57,16 +55,5 @@ func TestUnreadablePodIsNotUnscheduled(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("the state lacks %s: %s", want, got)
 		}
-	}
-}
-
-func TestSavingThatTakesTooLongSaysWhy(t *testing.T) {
-	handler := page.New(t.Context(), page.Config{Store: storeWith(t, "kubectl apply")}).Handler()
-	expired, cancel := context.WithTimeout(t.Context(), 0)
-	defer cancel()
-	got := httptest.NewRecorder()
-	handler.ServeHTTP(got, httptest.NewRequestWithContext(expired, "GET", "http://localhost/save", nil))
-	if got.Code != http.StatusServiceUnavailable || !strings.Contains(got.Body.String(), "more than a minute") {
-		t.Errorf("status %d: %s", got.Code, got.Body)
 	}
 }

@@ -6,13 +6,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jmoiron/sqlx"
+
 	"kuberow/internal/coverage"
 	"kuberow/tables"
 )
 
 // addNotices says what an import does not know about a state and its table.
 func (p *Page) addNotices(ctx context.Context, s *state, t tables.Table, namespace string) error {
-	known, err := coverage.Load(ctx, p.store.Reader(), s.Revision)
+	known, err := coverage.Load(ctx, p.db, s.Revision)
 	if err != nil || !known.Imported {
 		return err
 	}
@@ -27,7 +29,7 @@ func (p *Page) addNotices(ctx context.Context, s *state, t tables.Table, namespa
 	}
 	const query = `SELECT at FROM request WHERE revision <= ? ORDER BY revision DESC LIMIT 1`
 	var written int64 // State.At has only whole seconds
-	if err := p.store.Reader().GetContext(ctx, &written, query, s.Revision); err != nil {
+	if err := sqlx.GetContext(ctx, p.db, &written, query, s.Revision); err != nil {
 		return err
 	}
 	at := time.Unix(0, written)

@@ -55,7 +55,7 @@ func (p *Page) object(ctx context.Context, req *http.Request) (any, error) {
 
 // stored returns a kv row. For a deletion, it returns the row that was deleted.
 func (p *Page) stored(ctx context.Context, id int64) (key string, revision int64, value []byte, err error) {
-	err = p.store.Reader().QueryRowContext(ctx, `SELECT shown.key, shown.mod_revision, shown.value
+	err = p.db.QueryRowxContext(ctx, `SELECT shown.key, shown.mod_revision, shown.value
 		FROM kv JOIN kv AS shown ON shown.id = iif(kv.version = 0, kv.prev_id, kv.id) WHERE kv.id = ?`, id).
 		Scan(&key, &revision, &value)
 	if errors.Is(err, sql.ErrNoRows) {

@@ -22,6 +22,7 @@ import (
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 	"kuberow/sqlstore/cache"
+	"kuberow/walkthrough/ripple"
 )
 
 //go:embed static
@@ -37,6 +38,10 @@ type Page struct {
 	grown grown
 	logs  logs
 	turns map[string]*sync.Mutex // by path: who asks for a large ripple keeps nobody from the rest
+
+	db     sqlx.QueryerContext // the store's reader; while saving, its prepared statements
+	tracer ripple.Tracer       // only saving loads rows into it
+	limits saveLimits
 
 	kubeconfig string                       // for logs; "" for a class
 	summaries  *cache.Cache[int64, summary] // by kv.id
@@ -82,6 +87,9 @@ func newPage(ctx context.Context, from source, c Config) *Page {
 		summaries: cache.New[int64, summary](cacheBytes), rendered: cache.New[int64, []byte](cacheBytes),
 		changes: cache.New[int64, string](cacheBytes),
 		logs:    logs{ctx: ctx, store: from, excerpt: c.Excerpt, heard: map[uint64]*heard{}, news: make(chan struct{})}}
+	p.db = from.Reader()
+	p.tracer.DB = p.db
+	p.limits = defaultSaveLimits
 	if c.SQL != nil {
 		p.kubeconfig = c.Kubeconfig
 	}

@@ -30,7 +30,7 @@ func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error
 	var stored, values [2][]byte
 	for i, id := range []int64{before, after} {
 		var key string
-		row := p.store.Reader().QueryRowContext(ctx, `SELECT key, CAST(value AS BLOB) FROM kv WHERE id = ?`, id)
+		row := p.db.QueryRowxContext(ctx, `SELECT key, CAST(value AS BLOB) FROM kv WHERE id = ?`, id)
 		if err := row.Scan(&key, &stored[i]); err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return nil, fmt.Errorf("read row %d: %w", id, err)
 		}

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/jmoiron/sqlx"
+
 	"kuberow/walkthrough/ripple"
 )
 
@@ -56,7 +58,7 @@ type grown struct {
 	rows            []ripple.Row
 }
 
-func (g *grown) read(ctx context.Context, store source, origin int64) ([]ripple.Row, error) {
+func (g *grown) read(ctx context.Context, store source, db sqlx.QueryerContext, origin int64) ([]ripple.Row, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if compact := store.CompactRevision(); origin != g.origin || compact != g.compact {
@@ -66,7 +68,7 @@ func (g *grown) read(ctx context.Context, store source, origin int64) ([]ripple.
 	if len(g.rows) > 0 {
 		last = g.rows[len(g.rows)-1].Revision
 	}
-	more, err := redacted(ripple.ReadAfter(ctx, store.Reader(), origin, last))
+	more, err := redacted(ripple.ReadAfter(ctx, db, origin, last))
 	g.rows = append(g.rows, more...)
 	return g.rows, err
 }
@@ -80,7 +82,7 @@ func (p *Page) ripple(ctx context.Context, req *http.Request) (any, error) {
 }
 
 func (p *Page) picture(ctx context.Context, origin int64) (*picture, error) {
-	rows, err := p.grown.read(ctx, p.store, origin)
+	rows, err := p.grown.read(ctx, p.store, p.db, origin)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +94,7 @@ func (p *Page) picture(ctx context.Context, origin int64) (*picture, error) {
 	if rows[0].Step > 0 {
 		out.Title = "compacted command"
 	}
-	if out.Aftermath, err = r.Aftermath(ctx, p.store.Reader()); err != nil {
+	if out.Aftermath, err = r.Aftermath(ctx, p.db); err != nil {
 		return nil, err
 	}
 	index := map[*ripple.Line]int{}
@@ -152,7 +154,7 @@ func (p *Page) picture(ctx context.Context, origin int64) (*picture, error) {
 
 func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 	if l.Rounds > 0 {
-		texts, err := l.Texts(ctx, p.store.Reader())
+		texts, err := l.Texts(ctx, p.db)
 		rounds := summaryLine(l.Lane, texts...)
 		rounds.Inferred = l.Inferred
 		return rounds, err
@@ -162,7 +164,7 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 		return line{}, err
 	}
 	failing := summaries[l.ID].failure.at(l.At/int64(time.Second)) != ""
-	texts, err := l.Texts(ctx, p.store.Reader())
+	texts, err := l.Texts(ctx, p.db)
 	for i := range texts {
 		texts[i], _, _ = strings.Cut(texts[i], " ×")
 		if l.Version == 0 { // which is struck out

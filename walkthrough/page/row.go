@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/jmoiron/sqlx"
+
 	"kuberow/walkthrough/ripple"
 )
 
@@ -65,7 +67,7 @@ func (p *Page) row(ctx context.Context, req *http.Request) (any, error) {
 
 // detail tells of a row, and how it differs from another one; -1 is the one that it replaced.
 func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
-	chain, err := redacted(ripple.Because(ctx, p.store.Reader(), id))
+	chain, err := redacted(p.tracer.Because(ctx, id))
 	if errors.Is(err, sql.ErrNoRows) || err == nil && len(chain) == 0 {
 		return nil, &problem{http.StatusNotFound, fmt.Sprintf("row %d does not exist or has been compacted", id)}
 	}
@@ -82,7 +84,7 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 	}
 	d := &detail{ID: id, Revision: r.Revision, Kind: r.Kind, Object: r.Object, Did: did(r), By: r.By(), Lane: r.Lane(), Fields: fields}
 	if beside > 0 || r.Version != 1 {
-		err := p.store.Reader().GetContext(ctx, &d.Uncompared, `SELECT count(*) = 0 FROM kv WHERE id = ?`, beside)
+		err := sqlx.GetContext(ctx, p.db, &d.Uncompared, `SELECT count(*) = 0 FROM kv WHERE id = ?`, beside)
 		if err != nil {
 			return nil, err
 		}

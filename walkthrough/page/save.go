@@ -9,42 +9,58 @@ import (
 	"html/template"
 	"net/http"
 	"regexp"
-	"slices"
 	"time"
 
-	"kuberow/sqlstore"
-	"kuberow/tables"
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/walkthrough/ripple"
 )
 
 // A saved page is one file that plays without a server: the page, and the answers to all that it may ask about the command lines that are
 // in it. It is for a blog, an issue, a hand-in.
 
-// rowsSaved bounds a saved page to some megabytes. The newest command lines are in it, as many as there is room for.
-const rowsSaved = 1500
+// saveLimits bound a saved page. It keeps the newest part of the history, and says what it omits.
+type saveLimits struct {
+	rows int // of all commands together; the newest command is saved even if it has more
+
+	// The commands, the details of their rows, and the states each get this much.
+	bytes int
+	time  time.Duration
+}
+
+var defaultSaveLimits = saveLimits{rows: 1500, bytes: 32 << 20, time: 20 * time.Second}
+
+// budget is what one part of a saved page may still use.
+type budget struct {
+	bytes    int
+	deadline time.Time
+}
+
+func (l saveLimits) start() *budget { return &budget{l.bytes, time.Now().Add(l.time)} }
+
+func (b *budget) spent() bool { return b.bytes <= 0 || !time.Now().Before(b.deadline) }
+
+// encode charges a response to the budget.
+func (b *budget) encode(response any) (json.RawMessage, error) {
+	text, err := json.Marshal(response)
+	b.bytes -= len(text)
+	return text, err
+}
 
 // answers are what the page finds in its own file. A state holds until the next one.
 type answers struct {
-	Feed    *chunk             `json:"feed"`
-	Ripples map[int64]*picture `json:"ripples"`
-	States  map[string]states  `json:"states"` // by kind
-	Rows    map[int64]*detail  `json:"rows"`
-	YAML    map[int64]string   `json:"yaml"` // by row
+	Feed    *chunk                       `json:"feed"`
+	Ripples map[int64]json.RawMessage    `json:"ripples"` // each a picture
+	States  map[string][]json.RawMessage `json:"states"`  // by kind, oldest first
+	Rows    map[int64]json.RawMessage    `json:"rows"`    // each a detail
+	YAML    map[int64]json.RawMessage    `json:"yaml"`    // by row
+
+	StatesFrom int64    `json:"statesFrom"`        // the first revision that has states
+	Omitted    []string `json:"omitted,omitempty"` // each completes "This saved page omits"
 }
 
-type states []*state
-
-// kindsSaved are those whose tables are in the file.
-var kindsSaved = []string{"pods", "deployments", "replicasets", "services", "jobs", "configmaps", "nodes", "events"}
-
 func (p *Page) serveSave(w http.ResponseWriter, req *http.Request) {
-	ctx, cancel := context.WithTimeout(req.Context(), time.Minute)
-	defer cancel()
-	text, err := p.save(ctx)
-	if err != nil && ctx.Err() != nil {
-		const tooLong = "kuberow: saving the page took more than a minute; try again when the machine is less busy"
-		http.Error(w, tooLong, http.StatusServiceUnavailable)
-		return
-	}
+	text, err := p.save(req.Context())
 	if err != nil {
 		http.Error(w, "kuberow: "+err.Error(), http.StatusInternalServerError)
 		return
@@ -96,74 +112,97 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 	if whole == nil {
 		return nil, errors.New("there is no history to save yet")
 	}
-	a := &answers{Ripples: map[int64]*picture{}, States: map[string]states{}, Rows: map[int64]*detail{}}
-	a.YAML = map[int64]string{}
+	prepared := &statements{db: p.store.Reader(), byQuery: map[string]*sqlx.Stmt{}}
+	defer prepared.close()
+	// A page of its own has its own caches and locks, so browsers do not wait while it works.
+	batch := newPage(ctx, p.store, Config{})
+	batch.db = prepared
+	batch.tracer.DB = prepared
+	batch.limits = p.limits
+
+	a := &answers{
+		Ripples: map[int64]json.RawMessage{},
+		States:  map[string][]json.RawMessage{},
+		Rows:    map[int64]json.RawMessage{},
+		YAML:    map[int64]json.RawMessage{},
+	}
+	ids, err := batch.saveCommands(ctx, a, whole)
+	if err != nil {
+		return nil, err
+	}
+	if err := batch.saveRows(ctx, a, ids); err != nil {
+		return nil, err
+	}
+	return a, batch.saveStates(ctx, a)
+}
+
+// saveCommands saves the newest commands and their part of the feed. It returns their rows, newest command first.
+func (p *Page) saveCommands(ctx context.Context, a *answers, whole *chunk) (ids []int64, err error) {
+	left := p.limits.start()
 	from := len(whole.Commands)
-	for rows := 0; from > 0; from-- {
-		r, err := p.picture(ctx, whole.Commands[from-1].Revision)
-		if gone := new(problem); errors.As(err, &gone) {
+	for ; from > 0; from-- {
+		origin := whole.Commands[from-1].Revision
+		var rows int // counted first, because the picture of a command that does not fit can take seconds
+		const query = `SELECT count(*) FROM request JOIN kv ON kv.mod_revision = revision WHERE origin = ?`
+		if err := sqlx.GetContext(ctx, p.db, &rows, query, origin); err != nil {
+			return nil, fmt.Errorf("count the rows of the command at revision %d: %w", origin, err)
+		}
+		full := len(ids)+rows > p.limits.rows || left.spent()
+		if rows == 0 || full && len(ids) > 0 { // a compacted command has no rows
 			break
-		} else if err != nil {
+		}
+		r, err := p.picture(ctx, origin)
+		if err != nil {
 			return nil, err
 		}
-		if rows += len(r.IDs); rows > rowsSaved && len(a.Ripples) > 0 {
-			break
+		if a.Ripples[origin], err = left.encode(r); err != nil {
+			return nil, err
 		}
-		a.Ripples[r.Origin] = r
+		id := int64(0)
+		for _, more := range r.IDs {
+			id += more
+			ids = append(ids, id)
+		}
 	}
 	first := whole.Last
 	if from < len(whole.Commands) {
 		first = max(whole.First, whole.Commands[from].Revision-1)
 	}
-	a.Feed = &chunk{First: first, Marks: whole.Marks[first-whole.First:], Commands: whole.Commands[from:], Last: whole.Last, Whole: true}
+	a.Feed = &chunk{First: first, Marks: whole.Marks[first-whole.First:], Last: whole.Last, Whole: true}
+	a.Feed.Commands = whole.Commands[from:]
 	a.Feed.Imported = whole.Imported
-	for _, r := range a.Ripples {
-		if err := p.saveRows(ctx, a, r); err != nil {
-			return nil, err
-		}
+	switch {
+	case len(ids) == 0 && first > whole.First:
+		a.Omitted = append(a.Omitted, fmt.Sprintf("the history before revision %d", first))
+	case from > 0:
+		a.Omitted = append(a.Omitted, ripple.Count(from, "earlier command"))
 	}
-	return a, p.saveStates(ctx, a)
+	return ids, nil
 }
 
-func (p *Page) saveRows(ctx context.Context, a *answers, r *picture) error {
-	id := int64(0)
-	for _, more := range r.IDs[:min(len(r.IDs), rowsSaved)] {
-		id += more
+func (p *Page) saveRows(ctx context.Context, a *answers, ids []int64) error {
+	left := p.limits.start()
+	wanted := ids[:min(len(ids), p.limits.rows)]
+	if err := p.tracer.Load(ctx, wanted); err != nil {
+		return err
+	}
+	for _, id := range wanted {
+		if left.spent() {
+			break
+		}
 		d, err := p.detail(ctx, id, -1)
 		if err != nil {
 			return err
 		}
-		a.Rows[id] = d
+		if a.Rows[id], err = left.encode(d); err != nil {
+			return err
+		}
 		if _, text, err := p.manifest(ctx, id); err == nil { // a deletion may have lost its object to compaction
-			a.YAML[id] = text
+			a.YAML[id], _ = left.encode(text) // a string always encodes
 		}
 	}
-	return nil
-}
-
-// saveStates saves each kind as it was whenever one of its objects had changed.
-func (p *Page) saveStates(ctx context.Context, a *answers) error {
-	p.turns["/state"].Lock() // dots
-	defer p.turns["/state"].Unlock()
-	for _, kind := range kindsSaved {
-		t := tables.All()[slices.IndexFunc(tables.All(), func(t tables.Table) bool { return t.Name == kind })]
-		var revisions []int64
-		err := p.store.Reader().SelectContext(ctx, &revisions, `SELECT ?1 UNION SELECT mod_revision FROM kv WHERE key >= ?2 AND key < ?3 AND mod_revision > ?1 AND mod_revision <= ?4 ORDER BY 1 LIMIT ?5`,
-			a.Feed.First, t.Prefix, sqlstore.PrefixEnd(t.Prefix), a.Feed.Last, rowsSaved)
-		if err != nil {
-			return fmt.Errorf("read the history of %s: %w", kind, err)
-		}
-		for _, at := range revisions {
-			s, err := p.stateAt(ctx, at, kind, selection{})
-			if err != nil {
-				return err
-			}
-			s.Kinds = nil
-			if kind != kindsSaved[0] { // the first has them for all
-				s.Nodes, s.Log = nil, entries{}
-			}
-			a.States[kind] = append(a.States[kind], s)
-		}
+	if omitted := len(ids) - len(a.Rows); omitted > 0 {
+		a.Omitted = append(a.Omitted, "the details of "+ripple.Count(omitted, "row"))
 	}
 	return nil
 }

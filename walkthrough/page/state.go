@@ -236,7 +236,7 @@ func (p *Page) readDots(ctx context.Context, pods []sqlstore.KV) error {
 	if err != nil {
 		return fmt.Errorf("encode ids: %w", err)
 	}
-	rows, err := p.store.Reader().QueryxContext(ctx, `
+	rows, err := p.db.QueryxContext(ctx, `
 		SELECT pod.id, coalesce(pod.name, ''), pod.node, pod.status, pod.ready, q.user, q.agent, q.step
 		FROM json_each(?) AS wanted JOIN pods_row AS pod ON pod.id = wanted.value JOIN kv ON kv.id = pod.id JOIN request AS q ON q.id = kv.request_id`, string(ids))
 	if err != nil {

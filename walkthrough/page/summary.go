@@ -43,7 +43,7 @@ func (p *Page) summarize(ctx context.Context, ids []int64) (map[int64]summary, e
 		return found, nil
 	}
 	list, _ := json.Marshal(missing)
-	rows, err := p.store.Reader().QueryContext(ctx, `
+	rows, err := p.db.QueryContext(ctx, `
 		SELECT kv.id, q.user, q.agent, q.step, coalesce(o.value ->> '$.kind', ''),
 			-- Containers that are killed because their pod is deleted have not failed.
 			iif(kv.version > 0 AND o.value ->> '$.metadata.deletionTimestamp' IS NULL, o.value -> '$.status', NULL),

@@ -187,13 +187,13 @@ func (p *Page) lastingCells(ctx context.Context, t tables.Table, rows []sqlstore
 			missing = append(missing, kv.ID)
 		}
 	}
+	if len(missing) == 0 {
+		return found, nil
+	}
 	cacheable := t.Lasting() && !t.Inline // a CRD's columns can change
 	var read func(ids []int64) error
 	read = func(ids []int64) error {
-		if len(ids) == 0 {
-			return nil
-		}
-		batch, err := tables.LastingCells(ctx, p.store.Reader(), t, ids)
+		batch, err := tables.LastingCells(ctx, p.db, t, ids)
 		if malformed(err) && len(ids) > 1 {
 			return errors.Join(read(ids[:len(ids)/2]), read(ids[len(ids)/2:]))
 		}
