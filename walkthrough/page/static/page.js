@@ -327,6 +327,7 @@ function show() {
   document.documentElement.classList.toggle('empty', !command);
   document.documentElement.classList.toggle('imported', !command && !!feed.imported);
   document.documentElement.classList.toggle('playing', !!playing);
+  document.documentElement.classList.toggle('no-state', !!saved && at < saved.statesFrom);
   $('#where').textContent = !connected ? `Disconnected, retrying. Showing revision ${state?.revision ?? at}` : past ? `History: revision ${at} of ${feed.last}` : `Revision ${at}`;
   if (connected && feed.file && at === feed.last) $('#where').append(`, written ${new Date(feed.written).toLocaleString()}`);
   $('#live').setAttribute('aria-pressed', at === feed.last && connected);
@@ -474,4 +475,8 @@ addEventListener('resize', resized);
 for (const id of ['#lanes', '#time', '#raft']) new ResizeObserver(resized).observe($(id));
 addEventListener('hashchange', () => { read(); show(); });
 document.documentElement.classList.toggle('saved', !!saved);
+if (saved?.omitted) {
+  $('#omitted').textContent = `This saved page omits ${new Intl.ListFormat('en').format(saved.omitted)}.`;
+  $('#omitted').hidden = false;
+}
 follow();
