@@ -2,7 +2,7 @@
 # The steps of .ci/run. Each runs in a shell of its own, and builds what it needs.
 
 # Every run has these steps.
-required=(build static compat test)
+required=(build static compat test units)
 # Runs take turns with these. Keep each under eight minutes on two cores, and add it to .github/workflows/ci.yml.
 parts=(scripts server walkthrough labs manual class pods slow
   clients answers engines nodes release conformance race fuzz)
@@ -49,6 +49,7 @@ step_compat() {
 step_test() { on_engine test; }
 
 # golden/suites.mk divides make test-long.
+step_units() { on_engine test-long PART=units; }
 step_scripts() { on_engine test-long PART=scripts; }
 step_server() { on_engine test-long PART=server; }
 step_walkthrough() { on_engine test-long PART=walkthrough; }

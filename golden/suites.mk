@@ -32,11 +32,15 @@ E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/
 LONG_TREES = ./golden ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile \
 	./docker ./internal/datadir ./internal/diagnose ./internal/drill ./internal/importer/... ./internal/server/... \
 	./internal/tools/affected ./internal/tools/site ./raftlog/... ./walkthrough/...
-LONG = $(filter-out %/wire/internal/recording,$(shell go list -find $(LONG_TREES)))
+# These have quick unit tests that cost more to link than to run. The short suite reaches their code through a server.
+UNIT_TREES = ./api/auth/bootstrap/... ./api/discovery ./api/kinds/... ./api/rest/internal/... ./api/stream ./api/wire \
+	./controllers/internal/workload ./controllers/kubelet/simulated/internal/shell ./controllers/scheduler \
+	./internal/envtest ./internal/network/... ./internal/oldest ./internal/scenario/... ./internal/simulation/...
+LONG = $(filter-out %/wire/internal/recording %/kinds/batch,$(shell go list -find $(LONG_TREES) $(UNIT_TREES)))
 SHORT = $(filter-out $(LONG),$(shell go list -find ./...))
 # make test-long runs these tests of short packages.
 SLOW_PACKAGES = ./api ./tables
-SLOW_TESTS = '^(TestTimeGrowsWithTheObject|TestCookbookCostIsLinear)$$'
+SLOW_TESTS = '^Test(TimeGrowsWith.*|CookbookCostIsLinear|JSONPathAgreesWithUpstream|Plans)$$'
 # make test runs these tests of long packages.
 QUICK_PACKAGES = ./golden ./raftlog ./raftlog/peer ./walkthrough/lab
 QUICK_GOLDEN = Readme|FirstChapter|RecordingsReplay|MarkdownLinks|Docs(NameWhatIsThere|AreComplete|Blocks)
@@ -55,8 +59,10 @@ PART_class = -skip $(QUICK_TESTS) $(call long,golden/internal/class)
 PART_pods = -skip $(QUICK_TESTS) $(call long,docker golden/%,golden/internal/class)
 PART_labs = -skip $(QUICK_TESTS) $(call long,walkthrough/lab)
 PART_walkthrough = -skip $(QUICK_TESTS) $(call long,walkthrough/%,walkthrough/lab)
-PART_server = -skip $(QUICK_TESTS) $(call long,%,docker golden golden/% walkthrough/%)
+PART_units = -skip $(QUICK_TESTS) $(call long,$(UNITS))
+PART_server = -skip $(QUICK_TESTS) $(call long,%,docker golden golden/% walkthrough/% $(UNITS))
 PART_slow = -run $(SLOW_TESTS) $(SLOW_PACKAGES)
+UNITS = $(patsubst ./%,%,$(subst /...,%,$(UNIT_TREES)))
 # $(call long,PATTERNS,EXCEPTIONS) selects long packages.
 long = $(filter-out $(addprefix kuberow/,$(2)),$(filter $(addprefix kuberow/,$(1)),$(LONG)))
 
