@@ -33,12 +33,12 @@ on_engine() {
 
 step_build() { make build; }
 
-# golangci-lint may need more memory than compile allows. Its cache is valid for only one path, so a private mount
+# golangci-lint needs more memory than compile allows. Its cache is valid for only one path, so a private mount
 # gives every checkout the same one.
 step_static() {
   compile vet crosscheck
   mkdir -p /run/kuberow-lint
-  unshare --mount sh -c 'mount --bind . "$1" && exec make -C "$1" lint' sh /run/kuberow-lint
+  GOGC=300 GOMEMLIMIT=10GiB unshare --mount sh -c 'mount --bind . "$1" && exec make -C "$1" lint' sh /run/kuberow-lint
 }
 
 step_compat() {
