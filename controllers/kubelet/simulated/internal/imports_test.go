@@ -20,7 +20,8 @@ var allowed = strings.Fields(`
 	maps math net/netip net/url path regexp regexp/syntax slices sort strconv strings sync sync/atomic unicode
 	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/network/netmodel
 	kuberow/internal/simulation/nodeos kuberow/internal/base/yamllimit kuberow/internal/base/capability
-	crypto/x509/pkix encoding/pem text/tabwriter k8s.io/apimachinery/pkg/util/duration kuberow/internal/base/imagemodel`)
+	crypto/x509/pkix encoding/pem text/tabwriter k8s.io/apimachinery/pkg/util/duration kuberow/internal/base/imagemodel
+	kuberow/internal/base/lazyregexp`)
 
 // Packages that can reach the host, with the names in them that cannot.
 var restricted = map[string]string{
