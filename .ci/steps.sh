@@ -4,7 +4,7 @@
 # Every run has these steps.
 required=(build static compat test units)
 # Runs take turns with these. Keep each under eight minutes on two cores, and add it to .github/workflows/ci.yml.
-parts=(scripts server walkthrough labs manual class pods slow
+parts=(scripts walkthrough manual teaching-a teaching-m server pods slow
   clients answers engines nodes release conformance race fuzz)
 
 export KUBEROW_REQUIRE_DOCKER=1 KUBEROW_REQUIRE_CHROMIUM=1 KUBEROW_REQUIRE_NO_NETWORK=1 KUBEROW_REQUIRE_NODE=1
@@ -53,9 +53,9 @@ step_units() { on_engine test-long PART=units; }
 step_scripts() { on_engine test-long PART=scripts; }
 step_server() { on_engine test-long PART=server; }
 step_walkthrough() { on_engine test-long PART=walkthrough; }
-step_labs() { on_engine test-long PART=labs; }
 step_manual() { on_engine test-long PART=manual; }
-step_class() { on_engine test-long PART=class; }
+step_teaching-a() { on_engine test-long PART=teaching-a; }
+step_teaching-m() { on_engine test-long PART=teaching-m; }
 step_slow() { on_engine test-long PART=slow; }
 step_pods() { on_engine test-long PART=pods; }
 

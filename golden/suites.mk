@@ -53,11 +53,14 @@ LONG_TEST = $(E2E_ALL) KUBEROW_SOAK=10m KUBEROW_RELEASE=$(abspath $(wildcard bin
 	$(GOTEST) -vet=off -timeout 60m
 
 # CI runs make test-long in these parts, which PART selects. A new long package joins the part of its folder.
-PART_scripts = -run '^TestScripts$$' ./golden
-PART_manual = -skip $(QUICK_TESTS)'|^TestScripts$$' ./golden
-PART_class = -skip $(QUICK_TESTS) $(call long,golden/internal/class)
+# These two often wait, and have no second package to keep the cores busy.
+PART_scripts = -parallel 4 -run '^TestScripts$$' ./golden
+PART_manual = -parallel 4 -skip $(QUICK_TESTS)'|^TestScripts$$' ./golden
+# Each of these packages runs one test at a time, and takes too long for one part.
+TEACHING = ./golden/internal/class ./walkthrough/lab
+PART_teaching-a = -skip $(QUICK_TESTS)'|^Test[M-Z]' $(TEACHING)
+PART_teaching-m = -skip $(QUICK_TESTS)'|^([^T]|Test[^M-Z])' $(TEACHING)
 PART_pods = -skip $(QUICK_TESTS) $(call long,docker golden/%,golden/internal/class)
-PART_labs = -skip $(QUICK_TESTS) $(call long,walkthrough/lab)
 PART_walkthrough = -skip $(QUICK_TESTS) $(call long,walkthrough/%,walkthrough/lab)
 PART_units = -skip $(QUICK_TESTS) $(call long,$(UNITS))
 PART_server = -skip $(QUICK_TESTS) $(call long,%,docker golden golden/% walkthrough/% $(UNITS))

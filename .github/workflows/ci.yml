@@ -16,8 +16,8 @@ jobs:
         # Together, these jobs run every step of .ci/steps.sh. A job's steps share a cache.
         include:
           - {name: verify, steps: build static compat release}
-          - {name: test, steps: test units server slow walkthrough labs}
-          - {name: golden, steps: scripts manual class pods}
+          - {name: test, steps: test units server slow walkthrough pods}
+          - {name: golden, steps: scripts manual teaching-a teaching-m}
           - {name: clients, steps: clients answers}
           - {name: engines, steps: engines}
           - {name: conformance, steps: conformance}
