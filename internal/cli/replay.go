@@ -36,10 +36,12 @@ func replay() *cobra.Command {
 		Long: `Run the commands in a file, and compare their API requests and output with the recorded ones. To make such a file,
 write one command per line after "$ " and run it with --update, or use kuberow wire --record.
 
-Commands run in the file's directory, on a new simulated cluster unless you pass --kubeconfig or --server. The exit
-status is 1 if anything differs. Everything is compared except what the cluster chose, readings of the clock, and what
-differed between runs. To find that, --update runs the commands three to six times, or once on a server of your own.
-It leaves a file that passes unchanged. Files of older formats keep their rules until --update converts them.
+Each line runs in a shell of its own, in the file's directory. The cluster is new and simulated, unless you pass
+--kubeconfig or --server.
+
+The exit status is 1 if anything differs. Everything is compared except what the cluster chose, readings of the clock,
+and what differed between runs. To find that, --update runs the commands three to six times, or once on a server of
+your own. It leaves a file that passes unchanged. Files of older formats keep their rules until --update converts them.
 
 A command that ends in &, such as a controller, runs until the end of the file. After each command, replay waits until
 it stops writing, and compares its last write to each object. A hot loop fails the replay.

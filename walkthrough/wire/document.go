@@ -54,17 +54,30 @@ func (d *document) printHomeAdvice(out io.Writer) {
 	}
 }
 
-// commandLines returns the commands of the "$" and "!" lines.
-func (d *document) commandLines() (lines []string) {
+// A scriptLine is a "$" or "!" line of any format.
+type scriptLine struct {
+	number  int
+	command string
+	setup   bool
+}
+
+func (d *document) lines() (lines []scriptLine) {
 	for _, step := range d.file.Steps {
-		lines = append(lines, step.Command)
+		lines = append(lines, scriptLine{step.Line, step.Command, step.Until})
 	}
 	if d.current != nil {
 		for _, step := range d.current.Steps {
-			lines = append(lines, step.Runnable())
+			lines = append(lines, scriptLine{step.Line, step.Runnable(), step.Setup})
 		}
 	}
 	return lines
+}
+
+func (d *document) commandLines() (commands []string) {
+	for _, line := range d.lines() {
+		commands = append(commands, line.command)
+	}
+	return commands
 }
 
 func (d *document) errConflicts() error {

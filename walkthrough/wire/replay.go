@@ -78,6 +78,9 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	if d.commands() == 0 {
 		return false, fmt.Errorf(`%s has no commands; add a line such as "$ kubectl apply -f web.yaml"`, path)
 	}
+	if err := d.checkShellChanges(p.Out); err != nil {
+		return false, err
+	}
 	defer func() {
 		if !same && ctx.Err() == nil {
 			d.printHomeAdvice(p.Out)

@@ -1,0 +1,86 @@
+package wire
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// The reference is bash, which runs a line and then prints its state.
+func TestLostChangesAreThoseOfARealShell(t *testing.T) {
+	bash, err := exec.LookPath("bash")
+	if err != nil {
+		t.Skip(err)
+	}
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "env.sh"), []byte("X=1"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	state := func(line string) string {
+		const printState = `wait; echo "$PWD ${X-} ${Y-} $-"; umask; alias; type -t f; trap; set -o; ulimit -c`
+		cmd := exec.CommandContext(t.Context(), bash, "-c", "exec 3>&1 >/dev/null\n"+line+"\n{ "+printState+"; } >&3")
+		cmd.Dir = dir
+		cmd.Env = []string{"Y=1", "PATH=" + os.Getenv("PATH")}
+		out, _ := cmd.Output()
+		return string(out)
+	}
+	commands := []string{
+		"cd /", "pushd / >/dev/null", "X=1", "X=$(ls)", "export X=1", "declare -x X=1", "readonly X=1", "unset Y",
+		". ./env.sh", "source env.sh", "set -eu", "set -o pipefail", "umask 0751", "alias k=kubectl", "f() { ls; }",
+		"trap ls USR1", `eval "$(cat env.sh)"`,
+
+		"ls", "X=1 ls", "set", "set -o", "export", "export -p", "umask", "umask -S", "alias", "trap", "echo cd /",
+		"sh -c 'cd /'", "eval ls", "env X=1 ls", "ls # cd /",
+	}
+	forms := []string{
+		"C", "ls && C", "ls; C", "{ C\n}", "if ls; then C\nfi", "if false; then ls; else C\nfi", "false || C",
+		"(C\n)", "ls | C", "{ C\n} &", "{ C\n} || exit 1", "{ C\n}; true",
+	}
+	unchanged := state("")
+	for i, command := range commands {
+		for j, form := range forms {
+			if j > 0 && (i+j)%3 != 0 { // a sample keeps the test quick
+				continue
+			}
+			line := strings.ReplaceAll(form, "C", command)
+			if got := lostChange(line); (got != "") != (state(line) != unchanged) {
+				t.Errorf("%q: got %q", line, got)
+			}
+		}
+	}
+}
+
+func TestChangeThatItsLineUsesIsNotLost(t *testing.T) {
+	for _, line := range []string{"cd a && ls", "cd a || exit 1; ls", "X=1; echo $X", ". ./env.sh && ls &", "cd 'a"} {
+		if got := lostChange(line); got != "" {
+			t.Errorf("%q: got %q", line, got)
+		}
+	}
+}
+
+func TestShellChangeStopsOnlyAFirstRecording(t *testing.T) {
+	const lines = "! mkdir a && cd a\n! source env.sh\n$ rm b\n"
+	for text, want := range map[string]string{
+		lines: `r.txt:1: "cd a" has no effect on later lines`,
+		"# kuberow recording, format 5\n" + lines: "\n  $ cd a && . ./env.sh && rm b",
+		"$ ls\n! unset X\n":                       "remove it",
+
+		lines + "| done\n": "",
+		"# kuberow recording, format 5\n" + lines + "| done\n": "",
+	} {
+		d, err := parseDocument("r.txt", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		err = d.checkShellChanges(&out)
+		if want == "" && (err != nil || strings.Count(out.String(), "Warning: r.txt:") != 2) {
+			t.Errorf("%s: got %v and %q, want two warnings", text, err, &out)
+		}
+		if want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+			t.Errorf("%s: got %v, want %q", text, err, want)
+		}
+	}
+}
