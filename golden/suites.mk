@@ -39,8 +39,8 @@ UNIT_TREES = ./api/auth/bootstrap/... ./api/discovery ./api/kinds/... ./api/rest
 LONG = $(filter-out %/wire/internal/recording %/kinds/batch,$(shell go list -find $(LONG_TREES) $(UNIT_TREES)))
 SHORT = $(filter-out $(LONG),$(shell go list -find ./...))
 # make test-long runs these tests of short packages.
-SLOW_PACKAGES = ./api ./tables
-SLOW_TESTS = '^Test(TimeGrowsWith.*|CookbookCostIsLinear|JSONPathAgreesWithUpstream|Plans)$$'
+SLOW_PACKAGES = ./api ./internal/base/clusterenv ./tables
+SLOW_TESTS = '^Test(RealTools.*|TimeGrowsWith.*|CookbookCostIsLinear|JSONPathAgreesWithUpstream|Plans)$$'
 # make test runs these tests of long packages.
 QUICK_PACKAGES = ./golden ./raftlog ./raftlog/peer ./walkthrough/lab
 QUICK_GOLDEN = Readme|FirstChapter|RecordingsReplay|MarkdownLinks|Docs(NameWhatIsThere|AreComplete|Blocks)

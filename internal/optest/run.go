@@ -3,6 +3,7 @@ package optest
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -103,11 +104,14 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 		return nil, err
 	}
 	operators := clusterenv.Commands{Lines: []string{t.Operator, t.UpgradeFrom}, Private: t.privateHome}
+	dir, _ := os.Getwd() // without it, tests only share a folder for their leftovers
+	operators.Test = fmt.Sprintf("%q %q %q", dir, t.Operator, t.Script)
 	if r.operatorHome, err = clusterenv.OpenHome(os.Environ(), operators, noteWriter{t}); err != nil {
 		return nil, err
 	}
 	defer r.operatorHome.Close()
 	script := clusterenv.Commands{Lines: []string{clusterenv.Line(t.Script)}, Private: t.privateHome}
+	script.Test = operators.Test
 	if r.scriptHome, err = clusterenv.OpenHome(os.Environ(), script, noteWriter{t}); err != nil {
 		return nil, err
 	}

@@ -37,6 +37,7 @@ func (p *Replay) openShell(d *document, format int) (err error) {
 	p.document = d
 	p.kubeconfig.path = filepath.Join(p.temp, kubeconfigName)
 	commands := clusterenv.Commands{Dir: p.shell.Dir, Lines: d.commandLines()}
+	commands.Test, _ = filepath.Abs(d.path) // or else the commands identify it
 	if format >= recording.TerminalFormat {
 		commands.Private = true
 		if p.kubeconfig.endpoint, err = newEndpoint(p.Config); err != nil {
@@ -46,7 +47,7 @@ func (p *Replay) openShell(d *document, format int) (err error) {
 	if p.shell.home, err = clusterenv.OpenHome(p.Env, commands, p.Out); err != nil {
 		return err
 	}
-	d.homeAdvice = cmp.Or(p.shell.home.Caveat(), d.homeAdvice)
+	d.homeAdvice = cmp.Or(p.shell.home.Advice(""), d.homeAdvice)
 	if _, err := exec.LookPath("kubectl"); err != nil { // kuberow has one built in
 		if err := p.ownKubectl(); err != nil {
 			return err
@@ -55,9 +56,9 @@ func (p *Replay) openShell(d *document, format int) (err error) {
 	return nil
 }
 
-// adviseOnHome is for a command that has failed, although it should not.
-func (p *Replay) adviseOnHome(output string) {
-	p.document.homeAdvice = cmp.Or(p.shell.home.Advice(output), p.document.homeAdvice)
+// adviseOnHome is for the latest command, which has failed although it should not.
+func (p *Replay) adviseOnHome() {
+	p.document.homeAdvice = cmp.Or(p.shell.homeAdvice(), p.document.homeAdvice)
 }
 
 // closeShell stops every process that the commands started, and removes their temporary files.

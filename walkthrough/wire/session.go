@@ -134,7 +134,7 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	}
 	output, exit, err := s.execute(ctx, step)
 	if err != nil || exit != 0 && exit != step.Exit() {
-		s.adviseOnHome(output)
+		s.adviseOnHome()
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("it did not exit within %s:\n%s%s",
@@ -216,7 +216,7 @@ func (s *session) runSetup(ctx context.Context, step *recording.Step) error {
 		output, exit, err := s.execute(ctx, step)
 		switch {
 		case ctx.Err() != nil:
-			s.adviseOnHome(failure)
+			s.adviseOnHome()
 			return fmt.Errorf("gave up after %s: %s%s", time.Since(began).Round(time.Second), failure, s.explainWait(ctx))
 		case err != nil:
 			return fmt.Errorf("%q %w: %w", step.Command, errCannotRun, err)
@@ -225,14 +225,14 @@ func (s *session) runSetup(ctx context.Context, step *recording.Step) error {
 		}
 		failure = (&commandError{step: step, exit: exit, output: s.run.Hide(output)}).describe()
 		if exit == exitNotExecutable || exit == exitNotFound {
-			s.adviseOnHome(output)
+			s.adviseOnHome()
 			return fmt.Errorf("the command %w: %s", errCannotRun, failure)
 		}
 		if !reported && time.Since(began) > patience {
 			reported = true
 			fmt.Fprintf(s.Out, "Retrying line %d for up to %s, because %s%s\n",
 				step.Line, patienceOfStep, failure, s.explainFailure(ctx, step.Command, output, exit))
-			if advice := s.shell.home.Advice(output); advice != "" {
+			if advice := s.shell.homeAdvice(); advice != "" {
 				fmt.Fprintln(s.Out, advice)
 			}
 		}

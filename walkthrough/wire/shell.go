@@ -19,8 +19,11 @@ type Shell struct {
 
 	group  *process.Group // of all commands; if nil, each is supervised only while it runs
 	home   *clusterenv.Home
-	failed func(output string) // if set, is called after a command has failed
-	kept   textSize            // of the output that counts toward the limits
+	failed func()   // if set, is called after a command has failed
+	kept   textSize // of the output that counts toward the limits
+
+	latest       string // command
+	latestOutput string // as it was written
 }
 
 // shellOptions leave a command on the terminal, where it may ask for a password.
@@ -40,19 +43,24 @@ func (s *Shell) Run(ctx context.Context, command string) (out string, exit int, 
 	if b.size.tooLarge() {
 		return "", -1, errTooMuchOutput
 	}
-	out = s.home.RealPaths(b.text.String())
+	s.latest = command
+	s.latestOutput = b.text.String()
+	out = s.home.RealPaths(s.latestOutput)
 	if ctx.Err() != nil {
 		return out, -1, ctx.Err()
 	}
 	var exited *exec.ExitError
 	if errors.As(err, &exited) {
 		if s.failed != nil {
-			s.failed(out)
+			s.failed()
 		}
 		return out, exited.ExitCode(), nil
 	}
 	return out, 0, err
 }
+
+// homeAdvice says how the home directory may explain a failure of the latest command.
+func (s *Shell) homeAdvice() string { return s.home.Advice(s.latestOutput, s.latest) }
 
 func (s *Shell) run(ctx context.Context, cmd *exec.Cmd) error {
 	if s.group == nil {

@@ -2,6 +2,8 @@ package clusterenv
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"kuberow/internal/base/lazyregexp"
@@ -13,13 +15,19 @@ const seeManual = "\nSee kuberow docs environment."
 var namespaceSymptom = lazyregexp.New(`owned by uid|uid is not 0|setuid|snap-confine|newuidmap|` +
 	`Bad owner or permissions|\.kube\b.*resource busy|cross-device.*\.kube`)
 
-// Advice returns a note for a command that has failed, or "" if nothing points to the Home as the cause.
-func (h *Home) Advice(output string) string {
-	switch {
-	case h == nil:
+// Advice returns a note for a command that has failed, or "" if nothing points to the Home as the cause. The output
+// must be as the command wrote it. lines say which of the commands failed, if the caller knows.
+func (h *Home) Advice(output string, lines ...string) string {
+	if h == nil {
 		return ""
-	case h.private != nil: // any program may have looked for a file of the user's
-		return h.privateAdvice()
+	}
+	s := h.scripts
+	if len(lines) > 0 {
+		s = readScripts(s.env, Commands{Dir: s.dir, Lines: lines})
+	}
+	switch {
+	case h.private != nil:
+		return h.privateAdvice(s.text + "\n" + strings.ReplaceAll(output, h.dir, "~"))
 	case h.links != nil:
 		return h.linksAdvice(output)
 	case namespaceSymptom().MatchString(output):
@@ -29,22 +37,18 @@ func (h *Home) Advice(output string) string {
 	return ""
 }
 
-// Caveat is like [Home.Advice], for commands that have succeeded with an unexpected result.
-func (h *Home) Caveat() string {
-	if h == nil || h.private == nil {
-		return h.Advice("")
-	}
-	if h.namedPaths(h.scripts.text) != nil {
-		return h.privateAdvice()
+// privateAdvice names the first file in a text that the user has, and that the private home lacks.
+func (h *Home) privateAdvice(text string) string {
+	for _, name := range h.namedPaths(text) {
+		if _, err := os.Lstat(filepath.Join(h.dir, name)); err == nil {
+			continue
+		}
+		return fmt.Sprintf("Note: ~ was a private directory without your ~/%s, because %v.\n"+
+			"If a command needs that, copy it next to the test, or write %s in place of ~.\n"+
+			"%s=real gives commands your home directory, with the clusters in its .kube.%s",
+			name, h.reason, h.real, ModeVariable, seeManual)
 	}
 	return ""
-}
-
-func (h *Home) privateAdvice() string {
-	return fmt.Sprintf("Note: ~ was a private directory without your files, because %v.\n"+
-		"If a command needs one, copy it next to the test, or write %s in place of ~.\n"+
-		"%s=real gives commands your home directory, with the clusters in its .kube.%s",
-		h.reason, h.real, ModeVariable, seeManual)
 }
 
 func (h *Home) linksAdvice(output string) string {

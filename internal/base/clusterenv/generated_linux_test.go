@@ -99,12 +99,12 @@ func TestMountHidesEveryFormOfKube(t *testing.T) {
 	} {
 		_, want := runInHome(t, "", setup, "")
 		output, files := runInHome(t, modeMount, setup, script)
-		if output != "private\nsignal: terminated" || files != want {
+		if output != "private\nsignal: terminated" || keptLine.ReplaceAllString(files, "") != want {
 			t.Errorf("after %q, got\n%s\n%swant\n%s", setup, output, files, want)
 		}
 	}
 	_, files := runInHome(t, modeMount, "rm -r .kube", "mv ~/notes ~/.kube")
-	if !regexp.MustCompile(`kept-\d+/.kube/notes:mine`).MatchString(files) {
+	if !regexp.MustCompile(`kept-\w+/.kube/notes:mine`).MatchString(files) {
 		t.Errorf("a file that moved to ~/.kube was not kept:\n%s", files)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"time"
 
 	"kuberow/internal/base/podns"
 )
@@ -50,6 +51,11 @@ type Home struct {
 type place struct {
 	real, dir string
 	warnings  io.Writer
+
+	// For leftovers.go
+	test     string    // identifies the test
+	commands string    // its text, with that of its scripts
+	created  time.Time // of a temporary dir, by the clock of the file system
 }
 
 func (p place) warn(format string, args ...any) {
@@ -60,6 +66,8 @@ func (p place) warn(format string, args ...any) {
 type Commands struct {
 	Dir   string   // their working directory, or "" for the current one
 	Lines []string // for a shell; see [Line]
+	// Test identifies the test, so that its runs keep their leftovers in one folder. It defaults to Dir and Lines.
+	Test string
 	// Unwrapped means that the caller cannot call [Home.Wrap], so only the environment can hide ~/.kube.
 	Unwrapped bool
 	// Private means that they do not rely on links to the user's files. Without the mount, they get an empty HOME.
@@ -70,6 +78,9 @@ type Commands struct {
 // can be created, as on Windows without Developer Mode.
 func OpenHome(env []string, commands Commands, warnings io.Writer) (_ *Home, err error) {
 	h := &Home{place: place{real: userHome(env), warnings: warnings}, scripts: readScripts(env, commands)}
+	dir, _ := filepath.Abs(commands.Dir) // without it, tests only share a folder
+	h.test = cmp.Or(commands.Test, dir+"\n"+strings.Join(commands.Lines, "\n"))
+	h.commands = h.scripts.text
 	defer h.warnOfStartupFiles(env)
 	h.restoreAbandoned()
 	h.fallback = modeLinks
@@ -110,7 +121,7 @@ func (h *Home) fallBack() (_ *Home, err error) {
 		if err := h.checkProject(h.scripts); err != nil {
 			return nil, err
 		}
-		if h.private, err = openPrivate(h.place); err != nil {
+		if h.private, err = openPrivate(h.place, h.scripts); err != nil {
 			return nil, fmt.Errorf("create a home directory for the commands: %w", err)
 		}
 		h.dir = h.private.dir

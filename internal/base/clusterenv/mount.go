@@ -16,11 +16,11 @@ type kubeMount struct {
 	source, target string
 }
 
-func openMount(p place) (_ *kubeMount, err error) {
+func openMount(p place) (*kubeMount, error) {
 	if runtime.GOOS != "linux" {
 		return nil, errors.New("that needs Linux")
 	}
-	if p.dir, err = temporaryDir(); err != nil {
+	if err := p.createTemporary(); err != nil {
 		return nil, err
 	}
 	m := &kubeMount{place: p, source: filepath.Join(p.dir, kubeDir), target: filepath.Join(p.real, kubeDir)}
@@ -59,18 +59,10 @@ func (m *kubeMount) check() error {
 }
 
 func (m *kubeMount) close() {
-	if !m.clearKube() {
-		private := filepath.Join(m.dir, kubeDir)
-		kept := &keptFiles{parent: filepath.Join(m.real, homesDir)}
-		path, err := kept.path(kubeDir)
-		if err == nil {
-			err = os.CopyFS(path, os.DirFS(private)) // the temporary directory may be on another file system
-		}
-		if err != nil {
-			m.warn("a command wrote to its own %s; the files are in %s", kubeDir, private)
-			return
-		}
-		m.warn("a command wrote to its own %s; the files are in %s", kubeDir, path)
+	if m.clearKube() {
+		_ = os.RemoveAll(m.dir)
+		return
 	}
-	_ = os.RemoveAll(m.dir)
+	_ = os.Remove(filepath.Join(m.dir, "link")) // if check has made it
+	m.warn("a command wrote to its own %s; the files are in %s", kubeDir, m.keepLeftovers())
 }

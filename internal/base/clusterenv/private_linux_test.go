@@ -94,29 +94,6 @@ func TestPrivateHomeKeepsWhatMayBeTheUsers(t *testing.T) {
 	}
 }
 
-func TestToolsFindTheirDirectories(t *testing.T) {
-	user := newPrivateUser(t)
-	shell(t, user, `cd; mkdir -p .local/share/helm .local/lib .pyenv .asdf .config/helm .config/go dotfiles
-		mkdir -p .cache/helm/repository; echo index >.cache/helm/repository/mine-index.yaml
-		echo mine >.config/helm/repositories.yaml; echo GOPATH=/stored >.config/go/env
-		echo helm 4 >dotfiles/versions; ln -s dotfiles/versions .tool-versions`)
-	mine := lookup(user, "HOME")
-	home, env := enter(t, append(user, "ASDF_DATA_DIR=/own", "GOENV="+mine+"/.config/go/env"))
-	for name, want := range map[string]string{
-		"HELM_DATA_HOME": mine + "/.local/share/helm", "PYTHONUSERBASE": mine + "/.local", "PYENV_ROOT": mine + "/.pyenv",
-		"GOCACHE": mine + "/.cache/go-build", "ASDF_DATA_DIR": "/own", "GOPATH": "", "MISE_DATA_DIR": "",
-		"HELM_CACHE_HOME": "",
-	} {
-		if got := lookup(env, name); got != want {
-			t.Errorf("%s is %q, want %q", name, got, want)
-		}
-	}
-	expect(t, env, `cd; cat .cache/helm/*/* .config/helm/* .tool-versions; find . -type l
-		echo other >.tool-versions; rm -r .config .cache`, "index mine helm 4")
-	home.Close()
-	expect(t, user, "cd; cat .config/helm/* .tool-versions; ls -A | grep kuberow || true", "mine helm 4")
-}
-
 func TestOnlyNewTestsGetThePrivateHome(t *testing.T) {
 	for name, c := range map[string]struct {
 		mode    string
@@ -138,7 +115,8 @@ func TestOnlyNewTestsGetThePrivateHome(t *testing.T) {
 				t.Fatal(err)
 			}
 			expect(t, env, "cat ~/dir/file 2>/dev/null || echo none", c.want)
-			if advice := home.Advice(""); strings.Contains(advice, "in place of ~") != (c.want == "none") {
+			advice := home.Advice("", "cat ~/dir/file")
+			if strings.Contains(advice, "in place of ~") != (c.want == "none") {
 				t.Errorf("the advice is %q", advice)
 			}
 		})

@@ -12,21 +12,13 @@ import (
 // checkProject rejects commands that reach their own project through ~. A script that saves ~/app/chart and then deletes
 // ./chart would lose it, because only the second path leads there.
 func (p place) checkProject(s scripts) error {
-	project, err := filepath.Abs(s.dir)
-	if err != nil {
+	project, err := p.projectOf(s.dir)
+	if err != nil || !isWithin(project, p.real) {
 		return err
 	}
-	for dir := project; isBelow(dir, p.real); dir = filepath.Dir(dir) {
-		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
-			project = dir
-			break
-		}
-	}
-	if project != p.real && !isBelow(project, p.real) {
-		return nil
-	}
+	settings := (&privateHome{place: p}).findSettings(s.env)
 	for _, name := range p.namedPaths(s.text) {
-		if path := filepath.Join(p.real, name); path == project || isBelow(path, project) {
+		if path := filepath.Join(p.real, name); isWithin(path, project) && !isInAny(name, settings) {
 			return fmt.Errorf("the commands name ~/%s, but their ~ is a private directory without your files; "+
 				"use a relative path instead (see kuberow docs environment)", name)
 		}
@@ -34,16 +26,34 @@ func (p place) checkProject(s scripts) error {
 	return nil
 }
 
+// projectOf returns the Git repository in the user's home directory that holds dir, or else dir itself.
+func (p place) projectOf(dir string) (string, error) {
+	project, err := filepath.Abs(dir)
+	if err != nil {
+		return "", err
+	}
+	for dir := project; isBelow(dir, p.real); dir = filepath.Dir(dir) {
+		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
+			return dir, nil
+		}
+	}
+	return project, nil
+}
+
+func isWithin(path, dir string) bool { return path == dir || isBelow(path, dir) }
+
 func isBelow(path, dir string) bool { return strings.HasPrefix(path, dir+string(filepath.Separator)) }
 
 var homePath = lazyregexp.New(`(?:~|\$HOME|\$\{HOME\})"?/([^\s"';|&<>():*$]+)`)
 
-// namedPaths returns the files in the user's home directory that a text names through ~, apart from those in ~/.kube.
+// namedPaths returns the files in the user's home directory that a text names through ~, apart from those in ~/.kube
+// and in caches.
 func (p place) namedPaths(text string) (names []string) {
 	for _, m := range homePath().FindAllStringSubmatch(text, -1) {
-		top, _, _ := strings.Cut(m[1], "/")
-		if !isPrivate(top) && !isDisposable(m[1]) && p.userHas(m[1]) {
-			names = append(names, m[1])
+		name := strings.TrimRight(m[1], ".,]`’") // in a message
+		top, _, _ := strings.Cut(name, "/")
+		if name != "" && !isPrivate(top) && !isInAny(name, caches) && p.userHas(name) {
+			names = append(names, name)
 		}
 	}
 	return names

@@ -63,9 +63,9 @@ func (r *restoration) run() error {
 }
 
 // takeTurn keeps parallel runs from moving files to the same name at once, if the file system has locks.
-func (r *restoration) takeTurn() (release func()) {
+func (p place) takeTurn() (release func()) {
 	for {
-		lock, err := openLocked(filepath.Join(r.real, homesDir, "restore"+lockSuffix))
+		lock, err := openLocked(filepath.Join(p.real, homesDir, "restore"+lockSuffix))
 		if !errors.Is(err, errBusy) {
 			return func() { _ = lock.Close() } // which accepts nil
 		}

@@ -1,0 +1,41 @@
+package clusterenv
+
+import (
+	_ "embed" // for usersite.py
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// PYTHONUSERBASE would let pip change the user's packages, and PYTHONPATH would put them into other versions of Python
+// and into virtual environments. So each version gets a user site of its own, which adds the user's for reading.
+
+//go:embed usersite.py
+var userSiteModule []byte
+
+// sharePythonPackages returns the user sites that it has created.
+func (h *privateHome) sharePythonPackages(env []string) (sites []string, err error) {
+	bases := []string{".local", "Library/Python/*"}
+	if base, found := h.inHome(lookup(env, "PYTHONUSERBASE")); found {
+		bases = []string{filepath.ToSlash(base)}
+	}
+	for _, base := range bases {
+		pattern := strings.TrimPrefix(base+"/lib/python*/site-packages", "./")
+		found, _ := fs.Glob(os.DirFS(h.real), pattern) // an invalid pattern matches nothing
+		sites = append(sites, found...)
+	}
+	for _, site := range sites {
+		packages := filepath.Join(h.real, site)
+		programs := filepath.Join(packages, "..", "..", "..", "bin")
+		start := fmt.Sprintf("import _kuberow_user_site; _kuberow_user_site.share(%+q, %+q)\n", packages, programs)
+		dir := filepath.Join(h.dir, site)
+		err = errors.Join(err,
+			os.MkdirAll(dir, 0o700),
+			os.WriteFile(filepath.Join(dir, "_kuberow_user_site.py"), userSiteModule, 0o600),
+			os.WriteFile(filepath.Join(dir, "_kuberow_user_site.pth"), []byte(start), 0o600))
+	}
+	return sites, err
+}
