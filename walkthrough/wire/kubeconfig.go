@@ -21,6 +21,7 @@ type commandKubeconfig struct {
 	path     string
 	endpoint *endpoint // that it leads to; nil if each command has its own
 	given    []byte    // its text when the latest command started; nil before the first
+	lost     error     // about a change that the next command would not see
 }
 
 // openForeground returns a proxy for a command that replay waits for, and the environment that leads to it.
@@ -51,6 +52,9 @@ func (p *Replay) openBackground(dir string, w Witness) (*Proxy, []string, error)
 func (p *Replay) connectCommand(
 	w Witness, path string, o proxyOptions, choose func(proxy *Proxy, original []byte) []byte,
 ) (proxy *Proxy, env []string, err error) {
+	if p.kubeconfig.lost != nil {
+		return nil, nil, p.kubeconfig.lost
+	}
 	o.home = p.shell.home
 	if p.kubeconfig.endpoint != nil { // the proxy must follow the changes to the file
 		o.kubeconfig = path
@@ -83,11 +87,17 @@ func (p *Replay) noteKubeconfig(line int) error {
 	if text, _ := os.ReadFile(k.path); !bytes.Equal(text, k.given) { // readPortable reports a missing file
 		changed = append(changed, k.path)
 	}
-	if path := p.shell.home.ChangedKubeconfig(); path != "" {
+	path, err := p.shell.home.ChangedKubeconfig()
+	if path != "" {
 		changed = append(changed, path)
 	}
 	if changed != nil && k.endpoint == nil {
 		p.document.warnOfKubeconfig(p.Out, line)
+		return nil
+	}
+	if err != nil { // following the file could lead to one of the user's clusters
+		k.lost = fmt.Errorf("it would run as the earlier user, although line %d has changed ~/.kube/config, because %w; "+
+			"take the server from $KUBECONFIG, or write a file for another cluster elsewhere", line, err)
 		return nil
 	}
 	for i, path := range changed {

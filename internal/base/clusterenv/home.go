@@ -45,6 +45,8 @@ type Home struct {
 
 	mu     sync.Mutex
 	config []byte // what the private kubeconfig was given last
+	// The user's own kubeconfig as it was before the run; nil if there was none, or once it has been kept.
+	realConfig []byte
 }
 
 // A place pairs the user's home directory with the directory that holds the private .kube.
@@ -81,6 +83,7 @@ func OpenHome(env []string, commands Commands, warnings io.Writer) (_ *Home, err
 	dir, _ := filepath.Abs(commands.Dir) // without it, tests only share a folder
 	h.test = cmp.Or(commands.Test, dir+"\n"+strings.Join(commands.Lines, "\n"))
 	h.commands = h.scripts.text
+	h.realConfig = h.readRealConfig()
 	defer h.warnOfStartupFiles(env)
 	h.restoreAbandoned()
 	h.fallback = modeLinks
@@ -162,6 +165,7 @@ func userHome(env []string) string {
 func (h *Home) prepare(env []string, kubeconfig string) ([]string, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.keepRealConfig()
 	if err := h.fillKube(kubeconfig); err != nil {
 		return nil, err
 	}
@@ -220,6 +224,7 @@ func (h *Home) Close() {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.keepRealConfig()
 	h.keepForeignConfig()
 	switch {
 	case h.mount != nil:

@@ -6,10 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 
-	"kuberow/internal/base/lazyregexp"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/internal/base/atomicfile"
 )
 
 const kubeDir = ".kube"
@@ -44,23 +48,54 @@ func (h *Home) fillKube(kubeconfig string) error {
 	return write("config", config)
 }
 
+var errOtherCluster = errors.New("it is not a kubeconfig for the test's cluster")
+
 // ChangedKubeconfig returns the path of the commands' ~/.kube/config if they have changed it since the last [Build].
-// It returns "" if the file is missing or for another server; see keepForeignConfig.
-func (h *Home) ChangedKubeconfig() string {
+// It returns "" if they have not, or if they have removed it. An error means that the file no longer leads to their
+// cluster.
+func (h *Home) ChangedKubeconfig() (path string, err error) {
 	if h == nil {
-		return ""
+		return "", nil
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	path := filepath.Join(h.dir, kubeDir, "config")
-	config := readSmallFile(path)
-	if bytes.Equal(config, h.config) || !bytes.Contains(config, serverLine().Find(h.config)) {
-		return ""
+	path = filepath.Join(h.dir, kubeDir, "config")
+	config, err := readRegular(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) || err == nil && bytes.Equal(config, h.config):
+		return "", nil
+	case err != nil:
+		return path, err
 	}
-	return path
+	return path, h.checkCluster(config)
 }
 
-var serverLine = lazyregexp.New(`server: \S+`)
+// checkCluster requires a kubeconfig to name a server of the one that the commands were given.
+func (h *Home) checkCluster(config []byte) error {
+	given, _ := serversOf(h.config) // without servers, nothing matches
+	servers, err := serversOf(config)
+	if err != nil {
+		return fmt.Errorf("%w: %w", errOtherCluster, err)
+	}
+	if !slices.ContainsFunc(servers, func(server string) bool { return slices.Contains(given, server) }) {
+		return errOtherCluster
+	}
+	return nil
+}
+
+// serversOf returns the host and port of each cluster in a kubeconfig.
+func serversOf(kubeconfig []byte) (servers []string, err error) {
+	config, err := clientcmd.Load(kubeconfig)
+	if err != nil {
+		return nil, err
+	}
+	for _, cluster := range config.Clusters {
+		if server, err := url.Parse(cluster.Server); err == nil && server.Host != "" {
+			servers = append(servers, server.Host)
+		}
+	}
+	return servers, nil
+}
 
 // keepForeignConfig renames a config for another server, which a command may have moved here, so that it is not discarded.
 func (h *Home) keepForeignConfig() {
@@ -70,9 +105,43 @@ func (h *Home) keepForeignConfig() {
 	}
 	defer root.Close()
 	const name = kubeDir + "/config"
-	if config, _ := root.ReadFile(name); len(config) > 0 && !bytes.Contains(config, serverLine().Find(h.config)) {
+	config, _ := root.ReadFile(name)
+	if len(config) > 0 && !bytes.Equal(config, h.config) && h.checkCluster(config) != nil {
 		_ = root.Rename(name, fmt.Sprintf("%s-%.4x", name, sha256.Sum256(config))) // a command may just have removed it
 	}
+}
+
+// readRegular does not block on a pipe.
+func readRegular(path string) ([]byte, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return nil, errors.New("it is not a regular file")
+	}
+	return os.ReadFile(path)
+}
+
+func (h *Home) readRealConfig() []byte {
+	config, _ := readRegular(filepath.Join(h.real, kubeDir, "config")) // what cannot be read cannot be kept
+	return config
+}
+
+// keepRealConfig saves the earlier content of the user's kubeconfig if that has changed. Some programs find it through
+// the password database. The user may have changed it too, so it is not restored.
+func (h *Home) keepRealConfig() {
+	if len(h.realConfig) == 0 || bytes.Equal(h.readRealConfig(), h.realConfig) {
+		return
+	}
+	original := filepath.Join(h.real, kubeDir, "config")
+	path := filepath.Join(h.keptFolder(), "kubeconfig-"+shortHash(string(h.realConfig)))
+	err := os.MkdirAll(h.keptFolder(), 0o700)
+	if _, missing := os.Lstat(path); err == nil && missing != nil {
+		err = atomicfile.Write(path, h.realConfig, atomicfile.Options{Perm: 0o600})
+	}
+	if err != nil {
+		h.warn("%s changed during the run, and its earlier content could not be saved: %v", original, err)
+		return
+	}
+	h.warn("%s changed during the run; its earlier content is in %s", original, path)
+	h.realConfig = nil
 }
 
 // clearKube removes what belongs to the cluster, and reports whether that was all. Nothing moves to the user's .kube.
