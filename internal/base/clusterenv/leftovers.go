@@ -12,9 +12,9 @@ import (
 
 // What commands leave in a temporary home goes to one folder for each test, in ~/.kuberow-homes.
 //
-// A command may have moved the only copy of a file there. Such a file is usually older than the run, but not if the
-// command has edited it. It can be moved only once, though, so the first run of any commands keeps its new paths too.
-// Those files stay. Whatever else a run leaves replaces that of the run before, in a subfolder.
+// A command may have moved the only copy of a file there. Such a file is older than the run, unless it was edited and
+// came from another file system. It can be moved only once, though, so the first run of any commands keeps its new paths
+// too. Those files stay. Whatever else a run leaves replaces that of the run before, in a subfolder.
 
 const latestPrefix = "latest-" // followed by a digest, which shows whether anything has changed the subfolder since
 
@@ -35,7 +35,11 @@ func (p *place) createTemporary() error {
 	return nil
 }
 
-func (p place) wasMovedIn(info fs.FileInfo) bool { return info.ModTime().Before(p.created) }
+// wasMovedIn reports whether a file in the directory is older than that.
+func (p place) wasMovedIn(path string, info fs.FileInfo) bool {
+	born, known := birthTime(path, info)
+	return info.ModTime().Before(p.created) || known && born.Before(p.created)
+}
 
 func shortHash(text string) string { return fmt.Sprintf("%.5x", sha256.Sum256([]byte(text))) }
 
@@ -78,9 +82,9 @@ func (p place) keepForGood(folder string, isFirstRun bool) error {
 		isFree := errors.Is(missing, fs.ErrNotExist)
 		switch {
 		case kept == sum:
-		case isFree && (isFirstRun || p.wasMovedIn(info)):
+		case isFree && (isFirstRun || p.wasMovedIn(from, info)):
 			err = copyEntry(from, to)
-		case p.wasMovedIn(info):
+		case p.wasMovedIn(from, info):
 			if err = copyEntry(from, to+"-"+sum); errors.Is(err, fs.ErrExist) {
 				err = nil
 			}

@@ -58,6 +58,20 @@ func TestLaterRunsDeleteNothingOfTheUser(t *testing.T) {
 	}
 }
 
+func TestEditedFileIsKeptWhereverItMoves(t *testing.T) {
+	user := newPrivateUser(t)
+	mine := lookup(user, "HOME")
+	if _, known := birthTime(mine, nil); !known {
+		t.Skip("the file system does not record when a file was created")
+	}
+	for _, dir := range []string{"~/.config/helm", "~/.cache", "~", "~", "~"} {
+		// The last loop waits for the file system's clock to advance.
+		shell(t, user, `cd; mktemp -u data.XXXXXXXX | tee -a all >file; until touch now; [ now -nt file ]; do :; done`)
+		runTest(t, user, "mkdir -p "+dir+"; echo edit >>$MINE/file; mv $MINE/file "+dir)
+	}
+	expect(t, user, "grep -rhf ~/all ~/.kuberow-homes | wc -l", "5")
+}
+
 func TestAdviceNeedsAPathInTheHome(t *testing.T) {
 	user := newPrivateUser(t)
 	shell(t, user, "touch ~/.gitconfig")

@@ -66,7 +66,8 @@ func (h *privateHome) prune(name string) {
 	}
 	name = filepath.ToSlash(name)
 	isDisposable := isInAny(name, caches) || isInAny(name, installations) || isInAny(name, h.settings)
-	if !info.Mode().IsRegular() && info.Mode()&fs.ModeSymlink == 0 || isDisposable && !h.wasMovedIn(info) {
+	hasContent := info.Mode().IsRegular() || info.Mode()&fs.ModeSymlink != 0
+	if !hasContent || isDisposable && !h.wasMovedIn(path, info) {
 		_ = os.Remove(path) // which leaves a directory that is not empty
 	}
 }
