@@ -28,9 +28,7 @@ func (h *privateHome) sharePythonPackages(env []string) (sites []string, err err
 		sites = append(sites, found...)
 	}
 	for _, site := range sites {
-		packages := filepath.Join(h.real, site)
-		programs := filepath.Join(packages, "..", "..", "..", "bin")
-		start := fmt.Sprintf("import _kuberow_user_site; _kuberow_user_site.share(%+q, %+q)\n", packages, programs)
+		start := fmt.Sprintf("import _kuberow_user_site; _kuberow_user_site.share(%+q)\n", filepath.Join(h.real, site))
 		dir := filepath.Join(h.dir, site)
 		err = errors.Join(err,
 			os.MkdirAll(dir, 0o700),

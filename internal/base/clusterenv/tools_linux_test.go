@@ -158,6 +158,7 @@ func TestRealToolsFindWhatIsInstalled(t *testing.T) {
 		HOME=$(mktemp -d) PYTHONUSERBASE= python3 -c 'import mine' || echo isolated`
 	const change = `python3 -c 'import mine, os; os.remove(mine.__file__)'
 		python3 -c 'import mine; open(mine.__file__, "a").write("more")'
+		python3 -c 'import mine, os; d = mine.__path__[0] + "/../../../../~in"; os.mkdir(d); open(d + "/stash", "w")'
 		python3 -c 'import mine, shutil; shutil.move(mine.__path__[0], "moved")'
 		python3 -c 'import mine, shutil; shutil.rmtree(mine.__path__[0])'`
 	for _, variables := range append(userVariables, []string{"PYTHONUSERBASE=$HOME/py", "ASDF_DATA_DIR=$HOME/.asdf"}) {
