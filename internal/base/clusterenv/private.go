@@ -25,7 +25,7 @@ func openPrivate(p place, s scripts) (_ *privateHome, err error) {
 	if err := h.createTemporary(); err != nil {
 		return nil, err
 	}
-	h.settings = h.findSettings(s.env)
+	h.settings = append(h.findSettings(s.env), h.findGoPrograms(s)...)
 	sites, err := h.sharePythonPackages(s.env) // first, so that it writes through no link
 	if err := errors.Join(err, h.copySettings()); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(h.dir))

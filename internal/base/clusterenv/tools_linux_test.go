@@ -196,6 +196,18 @@ func TestGoSharesOnlyItsCaches(t *testing.T) {
 	}
 }
 
+func TestNamedGoProgramIsCopied(t *testing.T) {
+	user := newPrivateUser(t)
+	shell(t, user, `mkdir -p ~/go/bin; cd ~/go/bin; printf '#!/bin/sh\n' | tee named >other; chmod +x named`)
+	const script = `bin=${GOPATH:-$HOME/go}/bin; $bin/named; test "$(ls $bin)" = named; rm -r $bin`
+	for _, user := range [][]string{user, with(user, "GOPATH", lookup(user, "HOME")+"/go")} {
+		if warnings := runTest(t, user, script); warnings != "" {
+			t.Error(warnings)
+		}
+		expect(t, user, "ls ~/go/bin", "named other")
+	}
+}
+
 func TestOtherVariablesStay(t *testing.T) {
 	user := newPrivateUser(t)
 	mine := lookup(user, "HOME")
