@@ -38,6 +38,11 @@ func (d *document) isNew() bool {
 	return d.current == nil && d.file.format == 0 && !expectation().Match(d.archive.Comment)
 }
 
+// isUnrecorded reports whether the file has no verdict yet, and so may be refused.
+func (d *document) isUnrecorded() bool {
+	return d.isNew() || d.current != nil && d.current.ChecksNothing()
+}
+
 // warnOfKubeconfig is for the formats that forget a change to the kubeconfig. It warns once.
 func (d *document) warnOfKubeconfig(out io.Writer, line int) {
 	if d.warnedOfKubeconfig {

@@ -27,6 +27,7 @@ type Exchange struct {
 	unread     bool // no witness needs the response's body, so it is only counted
 
 	home  *clusterenv.Home // of the command that sent it
+	user  string           // of the kubeconfig, if the proxy has taken its token out of the request
 	input *recording.Input // of exec or attach, once an observer collects it
 }
 

@@ -2,13 +2,17 @@ package wire
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"k8s.io/client-go/transport"
 
 	"kuberow/internal/base/clusterenv"
 )
@@ -111,6 +115,39 @@ func (p *Replay) noteKubeconfig(line int) error {
 		}
 		k.given = text
 	}
+	return nil
+}
+
+// bypassesCopy reports whether a request comes from the user in $KUBECONFIG, although its command has switched
+// ~/.kube/config to another.
+func (p *Replay) bypassesCopy(e *Exchange) bool {
+	path, err := p.shell.home.ChangedKubeconfig()
+	k := &p.kubeconfig
+	return path != "" && err == nil && k.isSentAs(e, k.path) && !k.isSentAs(e, path)
+}
+
+// isSentAs reports whether a request has the token and the impersonation of a kubeconfig's current user.
+func (k *commandKubeconfig) isSentAs(e *Exchange, kubeconfig string) bool {
+	config, err := loadKubeconfig(kubeconfig)
+	if err != nil || config.Contexts[config.CurrentContext] == nil {
+		return false
+	}
+	user := cmp.Or(config.AuthInfos[config.Contexts[config.CurrentContext].AuthInfo], &clientcmdapi.AuthInfo{})
+	token := strings.TrimPrefix(e.Sent.Header.Get("Authorization"), "Bearer ")
+	if e.user != "" {
+		token = k.endpoint.password + "." + url.PathEscape(e.user)
+	}
+	return token == user.Token && e.Sent.Header.Get(transport.ImpersonateUserHeader) == user.Impersonate
+}
+
+// noteBypass rejects a first recording of such a command, and warns about a recorded one.
+func (p *Replay) noteBypass(line int) error {
+	const problem = "switched the user in ~/.kube/config, but went on to send requests as the user in $KUBECONFIG; " +
+		"switch on a line of its own, or write the file to $KUBECONFIG"
+	if p.document.isUnrecorded() {
+		return errors.New("it " + problem)
+	}
+	_, _ = fmt.Fprintf(p.Out, "Warning: line %d %s.\n", line, problem) // the verdict does not depend on it
 	return nil
 }
 

@@ -235,6 +235,7 @@ func (p *Proxy) serveTunnel(w http.ResponseWriter, r *http.Request) {
 func (p *Proxy) pass(w http.ResponseWriter, r *http.Request, address, user string) {
 	e := &Exchange{Method: r.Method, URI: r.URL.RequestURI(), Began: time.Now(), Sent: Message{Header: r.Header.Clone()}}
 	e.home = p.home
+	e.user = user
 	p.used.Store(true)
 	p.passing.Add(1)
 	defer p.passing.Done()

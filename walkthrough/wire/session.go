@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os/exec"
+	"sync/atomic"
 	"time"
 
 	"kuberow/internal/base/screen"
@@ -170,6 +171,7 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 func (s *session) execute(ctx context.Context, step *recording.Step) (output string, exit int, err error) {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
+	var bypassed atomic.Bool
 	o := &observer{
 		run:      s.run,
 		compares: func(*Exchange) bool { return !step.Setup },
@@ -177,6 +179,9 @@ func (s *session) execute(ctx context.Context, step *recording.Step) (output str
 			// The trial has failed, and a newly added helm test would wait for minutes.
 			if s.isTrial() && e.Method != http.MethodGet && s.file.IsUnrecorded(step) {
 				stop()
+			}
+			if s.kubeconfig.endpoint != nil && s.bypassesCopy(e) {
+				bypassed.Store(true)
 			}
 			s.pacer.before(ctx, e)
 		},
@@ -193,6 +198,9 @@ func (s *session) execute(ctx context.Context, step *recording.Step) (output str
 		_ = proxy.Close() // its listeners have nothing to flush
 		s.contacted = s.contacted || proxy.used.Load()
 		err = errors.Join(err, s.pacer.finish(ctx), s.noteKubeconfig(step.Line))
+		if bypassed.Load() {
+			err = errors.Join(err, s.noteBypass(step.Line))
+		}
 		if !step.Setup { // which may be waiting for the server
 			err = errors.Join(err, o.err())
 		}

@@ -25,7 +25,7 @@ func (d *document) checkShellChanges(out io.Writer) error {
 		}
 		problem := fmt.Sprintf("%s:%d: %q has no effect on later lines, because each line has a shell of its own",
 			d.path, line.number, change)
-		if d.isNew() || d.current != nil && d.current.ChecksNothing() {
+		if d.isUnrecorded() {
 			return fmt.Errorf("%s, so no command was run.\n%s", problem, howToJoin(lines[i:]))
 		}
 		_, _ = fmt.Fprintf(out, "Warning: %s.\n", problem) // the verdict does not depend on it

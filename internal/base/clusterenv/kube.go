@@ -60,9 +60,10 @@ func (h *Home) ChangedKubeconfig() (path string, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	path = filepath.Join(h.dir, kubeDir, "config")
+	_, missing := os.Lstat(path) // a broken link is a change
 	config, err := readRegular(path)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) || err == nil && bytes.Equal(config, h.config):
+	case errors.Is(missing, fs.ErrNotExist) || err == nil && bytes.Equal(config, h.config):
 		return "", nil
 	case err != nil:
 		return path, err

@@ -22,6 +22,15 @@ func TestChangedKubeconfigOfTheUserIsKeptButNotRestored(t *testing.T) {
 	}
 }
 
+func TestBrokenLinkIsNoKubeconfig(t *testing.T) {
+	home, env := enter(t, newPrivateUser(t))
+	defer home.Close()
+	shell(t, env, "ln -sf robot.yaml ~/.kube/config")
+	if _, err := home.ChangedKubeconfig(); err == nil {
+		t.Error("the next command would get the earlier kubeconfig")
+	}
+}
+
 func TestKubeconfigIsRecognizedInAnySpelling(t *testing.T) {
 	const given = "clusters:\n- name: a\n  cluster:\n    server: https://127.0.0.1:2000\n"
 	config := func(server string) string {
