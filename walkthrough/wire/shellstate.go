@@ -35,23 +35,26 @@ func (d *document) checkShellChanges(out io.Writer) error {
 
 // howToJoin takes lines of which the first ends with a change.
 func howToJoin(lines []scriptLine) string {
+	const script = `Put the lines that depend on each other into a script, and record "$ sh script.sh".`
 	var parts []string
 	for _, line := range lines {
 		change := lostChange(line.command)
-		if change != "" {
-			if file, found := strings.CutPrefix(change, "source "); found { // which not every sh has
-				change = ". " + explicitPath(file)
+		if change == "" {
+			prefix := "$ "
+			if line.setup {
+				prefix = "! "
 			}
-			parts = append(parts, change)
-			continue
+			return script + "\nOr move the change to the start of every line that needs it, in this way:\n  " +
+				prefix + screen.Plain(strings.Join(append(parts, line.command), " && "))
 		}
-		prefix := "$"
-		if line.setup {
-			prefix = "!"
+		// An alias starts to work on the next line, and a substitution may have another result each time.
+		if strings.HasPrefix(change, "alias ") || strings.ContainsAny(change, "(`") {
+			return script
 		}
-		joined := screen.Plain(strings.Join(append(parts, line.command), " && "))
-		return "Move these commands into a script, or start each line that needs the change with it:\n  " +
-			prefix + " " + joined
+		if file, found := strings.CutPrefix(change, "source "); found { // which not every sh has
+			change = ". " + explicitPath(file)
+		}
+		parts = append(parts, change)
 	}
 	return "No later command needs it, so remove it."
 }

@@ -65,7 +65,9 @@ func TestShellChangeStopsOnlyAFirstRecording(t *testing.T) {
 	for text, want := range map[string]string{
 		lines: `r.txt:1: "cd a" has no effect on later lines`,
 		"# kuberow recording, format 5\n" + lines: "\n  $ cd a && . ./env.sh && rm b",
-		"$ ls\n! unset X\n":                       "remove it",
+		"$ ls\n! unset X\n":                       "remove it.",
+		"! alias k=kubectl\n$ k get pods\n":       `record "$ sh script.sh".`,
+		"! D=$(mktemp -d)\n$ ls $D\n":             `record "$ sh script.sh".`,
 
 		lines + "| done\n": "",
 		"# kuberow recording, format 5\n" + lines + "| done\n": "",
@@ -79,7 +81,7 @@ func TestShellChangeStopsOnlyAFirstRecording(t *testing.T) {
 		if want == "" && (err != nil || strings.Count(out.String(), "Warning: r.txt:") != 2) {
 			t.Errorf("%s: got %v and %q, want two warnings", text, err, &out)
 		}
-		if want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+		if want != "" && (err == nil || !strings.HasSuffix(err.Error(), want) && !strings.HasPrefix(err.Error(), want)) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
 		}
 	}

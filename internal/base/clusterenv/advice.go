@@ -44,8 +44,9 @@ func (h *Home) privateAdvice(text string) string {
 			continue
 		}
 		return fmt.Sprintf("Note: ~ was a private directory without your ~/%s, because %v.\n"+
-			"If a command needs that, copy it next to the test, or write %s in place of ~.\n"+
-			"%s=real gives commands your home directory, with the clusters in its .kube.%s",
+			"Messages show that directory as %[3]s.\n"+
+			"If a command needs the file, copy it next to the test, or write %[3]s in place of ~.\n"+
+			"%[4]s=real gives commands your home directory, with the clusters in its .kube.%[5]s",
 			name, h.reason, h.real, ModeVariable, seeManual)
 	}
 	return ""
