@@ -16,9 +16,9 @@ func (p place) checkProject(s scripts) error {
 	if err != nil || !isWithin(project, p.real) {
 		return err
 	}
-	settings := (&privateHome{place: p}).findSettings(s.env)
+	ofTools := append((&privateHome{place: p}).findSettings(s.env), installations...)
 	for _, name := range p.namedPaths(s.text) {
-		if path := filepath.Join(p.real, name); isWithin(path, project) && !isInAny(name, settings) {
+		if path := filepath.Join(p.real, name); isWithin(path, project) && !isInAny(name, ofTools) {
 			return fmt.Errorf("the commands name ~/%s, but their ~ is a private directory without your files; "+
 				"use a relative path instead (see kuberow docs environment)", name)
 		}
