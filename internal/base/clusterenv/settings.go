@@ -117,9 +117,9 @@ func (h *privateHome) findGoPrograms(s scripts) (names []string) {
 func (h *privateHome) copySettings() error {
 	for _, root := range h.settings {
 		// A tool could not read an unreadable directory either.
-		err := fs.WalkDir(os.DirFS(h.real), root, func(name string, entry fs.DirEntry, err error) error {
+		err := fs.WalkDir(os.DirFS(h.real), root, func(name string, entry fs.DirEntry, _ error) error {
 			isChart := strings.HasSuffix(name, ".tgz") && filepath.Base(filepath.Dir(name)) == "repository"
-			if err != nil || isChart { // which Helm downloads again anyway
+			if entry == nil || isChart { // Helm downloads a chart again anyway
 				return nil
 			}
 			return copySetting(filepath.Join(h.real, name), filepath.Join(h.dir, name), entry)

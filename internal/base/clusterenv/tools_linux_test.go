@@ -151,8 +151,10 @@ func TestRealToolsFindWhatIsInstalled(t *testing.T) {
 		program ~/.asdf/installs/tool/2/tool 'echo shim'; echo tool 2 >~/.tool-versions
 		program ~/.asdf/shims/tool 'exec ${ASDF_DATA_DIR:-~/.asdf}/installs/$(tr " " / <~/.tool-versions)/tool'
 		site=$(python3 -m site --user-site || true); mkdir -p $site/mine $site/more
-		echo 'print("package")' >$site/mine/__init__.py; echo more >$site/mine.pth; echo 'print("pth")' >$site/more/extra.py
-		plugin=$(helm env HELM_PLUGINS)/hello; rm -r $plugin; ln -s ~/project/plugin $plugin # as helm plugin install does`
+		echo 'print("package")' >$site/mine/__init__.py
+		echo more >$site/mine.pth; echo 'print("pth")' >$site/more/extra.py
+		plugin=$(helm env HELM_PLUGINS)/hello; rm -r $plugin
+		ln -s ~/project/plugin $plugin # as helm plugin install does`
 	const use = `sed -i s/working-copy/built/ plugin/run; helm hello; kubectl hi; tool; python3 -Bc 'import mine, extra'
 		python3 -m venv --without-pip venv; venv/bin/python -c 'import mine' || echo isolated
 		HOME=$(mktemp -d) PYTHONUSERBASE= python3 -c 'import mine' || echo isolated`
@@ -187,8 +189,7 @@ func TestGoSharesOnlyItsCaches(t *testing.T) {
 		shell(t, user, "go telemetry off")
 		home, env := enter(t, user)
 		want := strings.Fields(shell(t, user, "go env GOCACHE GOMODCACHE"))
-		expect(t, env, "mkdir -p ~/.config/go/telemetry; echo off >~/.config/go/telemetry/mode; go env GOCACHE GOMODCACHE",
-			strings.Join(want, " "))
+		expect(t, env, "go telemetry off; go env GOCACHE GOMODCACHE", strings.Join(want, " "))
 		if got := shell(t, env, "go env GOPATH GOBIN GOENV"); strings.Contains(got, mine) {
 			t.Errorf("with %q, these lead to the user's files:\n%s", variables, got)
 		}
