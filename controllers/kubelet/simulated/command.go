@@ -13,6 +13,7 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/internal/base/imagemodel"
 	"kuberow/internal/simulation/addons"
 )
@@ -38,10 +39,10 @@ func (c *container) entrypointArgument() string {
 	return spec.Args[0]
 }
 
-// isDescribed reports whether the container runs a server that a lab describes. A command or arguments might start
-// another program, or change the ports.
+// isDescribed reports whether the container runs the server that a lab describes. A command runs first, and the server
+// takes over when that reaches a program of the image, which the simulator cannot run.
 func (c *container) isDescribed() bool {
-	return c.image.Server != nil && len(c.spec().Command)+len(c.spec().Args) == 0
+	return c.image.Description != nil && (c.replaced || len(c.spec().Command)+len(c.spec().Args) == 0)
 }
 
 // run creates the container's files and starts its command. After an error, the container has exited.
@@ -76,7 +77,7 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 	command.OnExit = c.commandExited
 	if c.isDescribed() {
 		command.Args = []string{"server"}
-		command.Program = c.image.Server
+		command.Program = servers.Described(c.image.Description)
 	}
 	if strings.HasPrefix(c.entrypointArgument(), "-") { // a flag cannot be a program
 		command.Program = func(p *kernel.Process) int { return p.NotSimulated("the image %s", c.Image) }
@@ -225,6 +226,10 @@ func (c *container) fallBack(what string) {
 		if !c.pod.runtime.config.Imported { // an import's pods keep their status anyway
 			c.warnNotSimulated(what, "another runtime started the container, so it keeps running and has no result")
 		}
+	case !once && c.image.Description != nil:
+		c.notSimulated(what, "the command is assumed to start the lab's server, which "+c.image.Description.Listens())
+		c.standIn() // unpinned, so its probes can fail
+		return
 	case !once:
 		c.notSimulated(what, "the container keeps running and passes its probes")
 	case !c.pod.runtime.config.KeepReady: // a resumed run warns too: the first may not have come this far

@@ -82,7 +82,7 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 	}{
 		"stated path":    {shop, 8080, "/?a=b", "200 OK\r\ncontent-type: text/html\r\nDate", nil},
 		"stated prefix":  {shop, 8080, "/old/page", "410 Gone", nil},
-		"stated refusal": {shop, 80, "/", "refused", nil},
+		"stated refusal": {shop, 80, "/", "refused", []imagemodel.GuessKind{imagemodel.StatedClosedPort}},
 		"omitted path":   {shop, 8080, "/new", "simulated response", response},
 		"arguments":      {withFlag, 80, "/", "simulated response", unknownFlag},
 		"placeholder":    {other, 80, "/", "simulated response", open},
@@ -106,7 +106,8 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 			if !slices.Equal(kinds, test.kinds) {
 				t.Errorf("got the guesses %v, want %v", kinds, test.kinds)
 			}
-			if events := p.Report(t.Context()).Events; len(events) != min(1, len(test.kinds)) {
+			guesses := slices.DeleteFunc(kinds, func(k imagemodel.GuessKind) bool { return k == imagemodel.StatedClosedPort })
+			if events := p.Report(t.Context()).Events; len(events) != min(1, len(guesses)) {
 				t.Errorf("got the events %+v", events)
 			}
 		})

@@ -89,9 +89,13 @@ func placeholderPorts(c *corev1.Container) (ports []uint16) {
 }
 
 // placeholder returns a program that answers on the container's declared ports, or on all if it declares none.
+// Those that a lab describes get the described responses. A command may have opened the others.
 func (c *container) placeholder() kernel.Program {
 	ports := placeholderPorts(c.spec())
 	return func(p *kernel.Process) int {
+		if d := c.image.Description; d != nil {
+			servers.ListenAsDescribed(p, d, true)
+		}
 		if addons.Of(c.Image) == addons.IngressNginx {
 			network.ListenAsIngress(p)
 		}

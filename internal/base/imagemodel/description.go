@@ -46,6 +46,18 @@ func (all Descriptions) Find(reference string) *Description {
 	return nil
 }
 
+// Listens completes a sentence about the image, as in "listens on port 80".
+func (d *Description) Listens() string {
+	if len(d.Ports) == 0 {
+		return "listens on no port"
+	}
+	var ports []string
+	for _, port := range d.Ports {
+		ports = append(ports, fmt.Sprint("port ", port))
+	}
+	return "listens on " + strings.Join(ports, " and ")
+}
+
 // matches compares text with a pattern in which * stands for any characters, including slashes.
 func matches(pattern, text string) bool {
 	hideSlashes := strings.NewReplacer("/", " ").Replace

@@ -19,6 +19,8 @@ const (
 	GuessedFiles
 	// GuessedUnknownHost is a name or address that leads nowhere in the cluster, but may exist outside it.
 	GuessedUnknownHost
+	// StatedClosedPort is a connection that a described image refused. It is no guess, but it explains a failure.
+	StatedClosedPort
 )
 
 // A Guess is a result that the real container might not have had. What a Description states is

@@ -37,8 +37,8 @@ type Image struct {
 	Memory          int64 // modelled bytes of an idle container
 	Files           *vfs.Volume
 	Programs        map[string]kernel.Program
-	// Server, if set, runs instead of the default command.
-	Server kernel.Program
+	// Description, if set, is what a lab states about the image's server.
+	Description *imagemodel.Description
 }
 
 // definition is an entry of the table.
@@ -84,9 +84,7 @@ func Lookup(reference string) Image {
 // Described is Lookup for an image whose server a lab may describe. The rest of the image stays the same.
 func Described(reference string, descriptions imagemodel.Descriptions) Image {
 	image := Lookup(reference)
-	if d := descriptions.Find(reference); d != nil {
-		image.Server = servers.Described(d)
-	}
+	image.Description = descriptions.Find(reference)
 	return image
 }
 

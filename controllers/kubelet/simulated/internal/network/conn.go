@@ -45,7 +45,7 @@ func (n *Network) open(source netip.Addr, to netip.AddrPort, l *Listener, hosts 
 	if l == nil {
 		return nil, refusal(to.Port(), hosts)
 	}
-	if l.Fallback && l.owner != nil {
+	if l.Fallback && !l.Described && l.owner != nil {
 		anyPort := l.Addr.Port() == 0
 		l.owner.Guess(imagemodel.Guess{Kind: imagemodel.GuessedOpenPort, Port: to.Port(), AnyPort: anyPort}, "")
 	}

@@ -28,6 +28,8 @@ type Listener struct {
 	// Fallback marks a stand-in for an unknown server. It conflicts with no other listener, is chosen last and accepts
 	// connections with or without TLS. With port 0, it listens on every port.
 	Fallback bool
+	// Described marks a port that a lab states, and that is therefore no guess.
+	Described bool
 	// Accept takes over a connection. It must not block.
 	Accept func(*Conn)
 	// OnQuery, if set, is told about each DNS query to this port.
@@ -120,7 +122,12 @@ func (e guessedRefusal) explanation() string {
 // refusal returns the error for a port on which none of the hosts listens.
 func refusal(port uint16, hosts []*Host) error {
 	for _, h := range hosts {
-		i := slices.IndexFunc(h.listeners, func(l *Listener) bool { return l.Fallback })
+		for _, l := range h.listeners {
+			if l.Described {
+				l.owner.Guess(imagemodel.Guess{Kind: imagemodel.StatedClosedPort, Port: port}, "")
+			}
+		}
+		i := slices.IndexFunc(h.listeners, func(l *Listener) bool { return l.Fallback && !l.Described })
 		if i < 0 {
 			continue
 		}

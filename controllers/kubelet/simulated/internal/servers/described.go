@@ -13,20 +13,30 @@ import (
 	"kuberow/internal/base/imagemodel"
 )
 
-// Described returns the server that a lab describes. A path that the lab omits gets a placeholder's response.
+// Described returns the server that a lab describes.
 func Described(d *imagemodel.Description) kernel.Program {
 	return func(p *kernel.Process) int {
-		handler := func(r *network.Request) network.Response {
-			stated, found := d.Response(r.URL.Path)
-			if !found {
-				return guessResponse(p, r, "the path "+strconv.Quote(r.URL.Path))
-			}
-			return statedResponse(stated)
-		}
-		for _, port := range d.Ports {
-			mustListen(p, ":"+strconv.Itoa(port), handler)
-		}
+		ListenAsDescribed(p, d, false)
 		return runUntilSignal(p, 0)
+	}
+}
+
+// ListenAsDescribed serves a description until p exits. A path that it omits gets a placeholder's response.
+// With fallback, another container of the pod keeps its ports.
+func ListenAsDescribed(p *kernel.Process, d *imagemodel.Description, fallback bool) {
+	handler := func(r *network.Request) network.Response {
+		stated, found := d.Response(r.URL.Path)
+		if !found {
+			return guessResponse(p, r, "the path "+strconv.Quote(r.URL.Path))
+		}
+		return statedResponse(stated)
+	}
+	for _, port := range d.Ports {
+		l := &network.Listener{Addr: network.AnyAddr(uint16(port)), Described: true, Fallback: fallback}
+		if err := listenHTTP(p, l, &network.Server{Handler: handler, Log: p.Stderr()}); err != nil {
+			logf(p, "listen tcp :%d: bind: %s", port, strings.ToLower(err.Error()))
+			p.Exit(1)
+		}
 	}
 }
 
