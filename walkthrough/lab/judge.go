@@ -184,7 +184,13 @@ func (a *attempt) grade(ctx context.Context, db *sqlx.DB) ([]Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.resultsOf(rows)
+	results := make([]Result, len(rows))
+	for i, r := range rows {
+		if results[i], err = a.result(r); err != nil {
+			return nil, fmt.Errorf(unanswered+"%w", err)
+		}
+	}
+	return results, nil
 }
 
 // criteria returns the rows of grade.sql.
@@ -213,16 +219,6 @@ func (a *attempt) criteria(ctx context.Context, db *sqlx.DB) ([]criterionRow, er
 		return nil, errors.New(unanswered + "grade.sql returned no rows")
 	}
 	return rows, nil
-}
-
-func (a *attempt) resultsOf(rows []criterionRow) (_ []Result, err error) {
-	results := make([]Result, len(rows))
-	for i, r := range rows {
-		if results[i], err = a.result(r); err != nil {
-			return nil, fmt.Errorf(unanswered+"%w", err)
-		}
-	}
-	return results, nil
 }
 
 // criterionRow is a row of grade.sql.

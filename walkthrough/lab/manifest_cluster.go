@@ -40,8 +40,7 @@ type planTrial struct {
 	guesses    *guessLog
 	findings   []manifests.Finding
 	rejections []manifests.Rejection
-	rows       []criterionRow
-	results    []Result // of the rows
+	results    []Result
 }
 
 func databaseIn(dir string) string { return filepath.Join(dir, ".kuberow", "cluster.db") }
@@ -173,10 +172,6 @@ func (t *planTrial) grade(ctx context.Context, l *Lab) error {
 		return fmt.Errorf(unanswered+"%w", err)
 	}
 	defer func() { _ = db.Close() }()
-	a := l.attempt("")
-	if t.rows, err = a.criteria(ctx, db); err != nil {
-		return err
-	}
-	t.results, err = a.resultsOf(t.rows)
+	t.results, err = l.attempt("").grade(ctx, db)
 	return err
 }

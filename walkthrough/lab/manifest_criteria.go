@@ -3,53 +3,84 @@ package lab
 // What a criterion depends on: the steps that it reads, and the objects that it looks for.
 
 import (
-	"context"
 	"path"
 	"slices"
 	"strings"
 	"unicode"
 
 	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/internal/manifests"
 	"kuberow/walkthrough/internal/sqlquery"
 	"kuberow/walkthrough/play"
 )
 
-// markReaders marks the criteria that depend on some steps, by running the query on other results of those steps.
-// The steps stay altered, so that a criterion which any of several doubtful steps satisfies is found with the last.
-func (r *review) markReaders(ctx context.Context, reason string, applies func(Result) bool, steps ...int) {
-	// In SQL, NULL makes whatever depends on it unknown. A WHERE clause hides that, so a failure also gets an output
-	// that contains every text which the query can look for: the query itself.
-	for _, outcome := range []struct{ status, output any }{{0, string(r.lab.files["grade.sql"])}, {nil, nil}} {
-		isOpen := func(result Result) bool { return result.Review == "" && applies(result) }
-		if len(steps) == 0 || !slices.ContainsFunc(r.results, isOpen) {
-			return
-		}
-		others := r.rowsWith(ctx, steps, outcome.status, outcome.output)
-		for i, result := range r.results {
-			isSame := func(other criterionRow) bool {
-				own := r.rows[i]
-				return other.Criterion == own.Criterion && other.Passed == own.Passed &&
-					(result.Passed || other.Seen == own.Seen)
-			}
-			if isOpen(result) && !slices.ContainsFunc(others, isSame) {
-				r.results[i].Review = said(reason)
-			}
-		}
-	}
+// markReaders marks the criteria that read any of some steps.
+func (r *review) markReaders(reason string, applies func(Result) bool, steps ...int) {
+	r.mark(reason, func(result Result) bool {
+		return applies(result) && slices.ContainsFunc(steps, func(step int) bool { return r.reads(result, step) })
+	})
 }
 
-// rowsWith returns no rows if the query fails, as when it parses the output. Any criterion may depend on it then.
-func (r *review) rowsWith(ctx context.Context, steps []int, status, output any) []criterionRow {
-	for _, i := range steps {
-		const update = `UPDATE lab_steps SET status = ?1, output = ?2, raw_output = ?2 WHERE rowid = ?3`
-		if _, err := r.db.ExecContext(ctx, update, status, output, i+1); err != nil {
-			return nil
+var nameFilter = lazyregexp.New(`\bname (= '[^']*'|in \([^()]*\))`)
+
+// reads reports whether a criterion may read a step. Unless each use of lab_steps selects by name, it may read all.
+func (r *review) reads(result Result, step int) bool {
+	text := strings.ToLower(strings.Join(r.tokensOf(result), " "))
+	uses := strings.Count(text, "lab_steps")
+	filters := 0
+	for _, filter := range nameFilter().FindAllString(text, -1) {
+		isNamed := func(s stepResult) bool { return strings.Contains(filter, "'"+strings.ToLower(s.Name)+"'") }
+		if uses > 0 && isNamed(r.steps[step]) {
+			return true
+		}
+		if slices.ContainsFunc(r.steps, isNamed) {
+			filters++
 		}
 	}
-	rows, _ := r.lab.attempt("").criteria(ctx, r.db)
-	return rows
+	return filters < uses
+}
+
+// tokensOf returns a criterion's SELECT, the parts of the query that belong to no criterion, and the common table
+// expressions that these use. A SELECT belongs to the criterion whose title is its first column.
+func (r *review) tokensOf(result Result) []string {
+	titleOf := func(result Result) string {
+		start, _, _ := strings.Cut(result.title(), "'") // a quote splits a text into two tokens
+		return "'" + start + "'"
+	}
+	parts := map[string][]string{} // by title, by the name of an expression, or by "" for the rest
+	var part, previous string
+	var depth, partDepth int
+	inWith := true
+	for _, token := range sqlquery.Tokens(string(r.lab.files["grade.sql"])) {
+		word := strings.ToLower(token)
+		isTitle := previous == "select" &&
+			slices.ContainsFunc(r.results, func(other Result) bool { return titleOf(other) == token })
+		depth += map[string]int{"(": 1, ")": -1}[token]
+		switch {
+		case isTitle:
+			part, partDepth = token, depth
+		case depth == 0 && inWith && slices.Contains([]string{"with", "recursive", ","}, previous):
+			part = strings.Trim(word, `"`)
+		case depth == 0 && word == "select":
+			part, inWith = "", false
+		case depth < partDepth, depth == partDepth && word == "union":
+			part, partDepth = "", 0
+		}
+		if !isTitle {
+			parts[part] = append(parts[part], token)
+		}
+		previous = word
+	}
+	tokens := slices.Concat(parts[titleOf(result)], parts[""])
+	delete(parts, "")
+	for i := 0; i < len(tokens); i++ {
+		name := strings.Trim(strings.ToLower(tokens[i]), `"`)
+		tokens = append(tokens, parts[name]...)
+		delete(parts, name)
+	}
+	return tokens
 }
 
 // terms are the words with which a query or a step may look for objects.
@@ -110,24 +141,8 @@ func (t *terms) addSQL(tokens []string) {
 	}
 }
 
-// termsOf reads a criterion's part of the query, from its title to the next, and what precedes the first title.
-// If the query computes the title, all of it counts.
 func (r *review) termsOf(result Result) (t terms) {
-	tokens := sqlquery.Tokens(string(r.lab.files["grade.sql"]))
-	begins := func(token string, result Result) bool {
-		start, _, _ := strings.Cut(result.title(), "'") // a quote splits a text into two tokens
-		return token == "'"+start+"'"
-	}
-	found := slices.ContainsFunc(tokens, func(token string) bool { return begins(token, result) })
-	inside := true
-	for _, token := range tokens {
-		switch {
-		case slices.ContainsFunc(r.results, func(other Result) bool { return begins(token, other) }):
-			inside = !found || begins(token, result)
-		case inside:
-			t.addSQL([]string{token})
-		}
-	}
+	t.addSQL(r.tokensOf(result))
 	return t
 }
 

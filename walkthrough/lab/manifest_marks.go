@@ -41,7 +41,7 @@ const objectsSQL = `
 	WHERE resource <> 'events' AND kind IS NOT NULL
 		AND (kind, name) NOT IN (VALUES ('ServiceAccount', 'default'), ('ConfigMap', 'kube-root-ca.crt'))`
 
-// review explains the trial's failures, and marks its doubtful results. It alters lab_steps.
+// review explains the trial's failures, and marks its doubtful results.
 func (t *planTrial) review(ctx context.Context, task *manifestTask, l *Lab, set *manifests.Set) error {
 	db, err := openForGrading(ctx, databaseIn(t.dir))
 	if err != nil {
@@ -54,7 +54,7 @@ func (t *planTrial) review(ctx context.Context, task *manifestTask, l *Lab, set 
 		return err
 	}
 	t.findings = append(t.findings, notRun...)
-	r.markGuessedSteps(ctx)
+	r.markGuessedSteps()
 	if !slices.ContainsFunc(t.results, isFailed) && len(t.stuck) == 0 { // a diagnosis costs as much as the cluster
 		return ctx.Err()
 	}
@@ -68,8 +68,8 @@ func (t *planTrial) review(ctx context.Context, task *manifestTask, l *Lab, set 
 	if err := r.markStuckPods(ctx); err != nil {
 		return err
 	}
-	r.markSelectors(ctx)
-	r.markWantedObjects(ctx)
+	r.markSelectors()
+	r.markWantedObjects()
 	if err := r.markMissingContent(ctx); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (t *planTrial) review(ctx context.Context, task *manifestTask, l *Lab, set 
 func (r *review) diagnose(ctx context.Context) {
 	report, err := diagnose.Run(ctx, r.db, diagnose.Options{Logs: true})
 	if err == nil {
-		r.causes, err = r.lab.withDescribedPorts(ctx, r.db, report.Findings)
+		r.causes, err = r.withDescribedPorts(ctx, report.Findings)
 	}
 	if err != nil {
 		r.mark(err.Error(), isFailed)
@@ -100,7 +100,7 @@ func (r *review) diagnose(ctx context.Context) {
 }
 
 // markGuessedSteps marks the passes and failures that depend on what the simulator guessed during a step.
-func (r *review) markGuessedSteps(ctx context.Context) {
+func (r *review) markGuessedSteps() {
 	for i := range r.steps {
 		guesses := r.guesses.during(i)
 		responses := r.guesses.where(imagemodel.GuessedResponse)
@@ -113,7 +113,7 @@ func (r *review) markGuessedSteps(ctx context.Context) {
 		slices.SortStableFunc(guesses, func(a, b imagemodel.Guess) int { return int(a.Kind - b.Kind) })
 		for _, g := range guesses {
 			if reason := guessedResult(g); reason != "" {
-				r.markReaders(ctx, reason, func(Result) bool { return true }, i)
+				r.markReaders(reason, func(Result) bool { return true }, i)
 				break
 			}
 		}
@@ -161,9 +161,9 @@ func referenced(kind, name string) manifests.Lack {
 }
 
 // markUsers marks the failures that read a step, or look at objects of some kinds.
-func (r *review) markUsers(ctx context.Context, reason string, kinds ...string) {
+func (r *review) markUsers(reason string, kinds ...string) {
 	r.markKinds(reason, kinds...)
-	r.markReaders(ctx, reason, isFailed, r.stepsWhere(func(int) bool { return true })...)
+	r.markReaders(reason, isFailed, r.stepsWhere(func(int) bool { return true })...)
 }
 
 func (r *review) markKinds(reason string, kinds ...string) {
@@ -234,20 +234,20 @@ func (r *review) exists(kind, name string) bool {
 }
 
 // markSelectors marks the failures that may follow from a Service whose pods were not applied.
-func (r *review) markSelectors(ctx context.Context) {
+func (r *review) markSelectors() {
 	for _, f := range r.causes {
 		if f.Rule != "selector" {
 			continue
 		}
 		if reason := r.explain(manifests.Lack{Kind: "Pod", Names: []string{f.Name}}); reason != "" {
-			r.markUsers(ctx, reason, "Service")
+			r.markUsers(reason, "Service")
 		}
 	}
 }
 
 // markWantedObjects marks the failures of criteria and steps that look for an object which was not applied.
 // Any failure may follow from a workload, so that reason comes last.
-func (r *review) markWantedObjects(ctx context.Context) {
+func (r *review) markWantedObjects() {
 	var workloads []string
 	for _, result := range r.results {
 		if isFailed(result) {
@@ -257,7 +257,7 @@ func (r *review) markWantedObjects(ctx context.Context) {
 		}
 	}
 	for i := range r.steps {
-		markReaders := func(reason string) { r.markReaders(ctx, reason, isFailed, i) }
+		markReaders := func(reason string) { r.markReaders(reason, isFailed, i) }
 		workloads = append(workloads, r.forEachLack(r.termsOfStep(i), markReaders)...)
 	}
 	if workloads != nil {
@@ -310,7 +310,7 @@ func (r *review) markMissingContent(ctx context.Context) error {
 		if slices.ContainsFunc(r.causes, isOfProgram) {
 			r.mark(reason, isFailed)
 		}
-		r.markReaders(ctx, reason, isFailed, readers...)
+		r.markReaders(reason, isFailed, readers...)
 	}
 	for _, s := range r.standIns {
 		r.markKinds(s.reason, s.kind)
@@ -320,11 +320,11 @@ func (r *review) markMissingContent(ctx context.Context) error {
 		markUnknown(reason)
 	}
 	if guesses := r.guesses.where(imagemodel.GuessedFiles); guesses != nil {
-		r.markReaders(ctx, missingFiles(guesses[0]), isFailed, readers...)
+		r.markReaders(missingFiles(guesses[0]), isFailed, readers...)
 	}
 	if guesses := r.guesses.where(imagemodel.GuessedProgram, imagemodel.GuessedFiles); guesses != nil {
 		logs := r.stepsWhere(func(i int) bool { return r.verb(i) == "logs" })
-		r.markReaders(ctx, containerOf(guesses[0])+" did not run, so it has no log", isFailed, logs...)
+		r.markReaders(containerOf(guesses[0])+" did not run, so it has no log", isFailed, logs...)
 	}
 	return nil
 }

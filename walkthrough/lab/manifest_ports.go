@@ -5,43 +5,76 @@ package lab
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
-	"github.com/jmoiron/sqlx"
-
+	"kuberow/internal/base/imagemodel"
 	"kuberow/internal/diagnose"
+	"kuberow/walkthrough/internal/manifests"
 )
 
-const targetPortsSQL = `
-	SELECT c.json ->> '$.image' AS image, target_port AS port
+// portsSQL finds the ports to which a Service or the probes of a workload connect.
+const portsSQL = `
+	SELECT 'targetPort' AS field, c.json ->> '$.image' AS image, target_port AS port
 	FROM service_samples AS s CROSS JOIN container_specs AS c ON c.key = s.pod_key
 		CROSS JOIN service_ports AS p ON p.key = s.key
-	WHERE s.key = ? AND c.type IN ('app', 'sidecar') AND typeof(target_port) = 'integer'`
+	WHERE s.key = ?1 AND c.type IN ('app', 'sidecar') AND typeof(target_port) = 'integer'
+	UNION ALL
+	SELECT 'port of the ' || probe.key, c.json ->> '$.image', coalesce(named.port, handler.value ->> 'port') AS number
+	FROM container_specs AS c, json_each(c.json) AS probe,
+		json_each(iif(probe.key GLOB '*Probe', probe.value, '{}')) AS handler
+		LEFT JOIN container_ports AS named ON named.key = ?1 AND named.container = c.container
+			AND named.port_name = iif(handler.type = 'object', handler.value ->> 'port', NULL)
+	WHERE c.key = ?1 AND iif(handler.key IN ('httpGet', 'tcpSocket'), typeof(number) = 'integer', false)`
 
-// withDescribedPorts corrects or drops the causes for which diagnose has guessed the port of a described image.
-func (l *Lab) withDescribedPorts(
-	ctx context.Context, db *sqlx.DB, causes []diagnose.Finding,
-) (kept []diagnose.Finding, err error) {
+// A closedPort is one on which a described image does not listen.
+type closedPort struct {
+	Image string
+	Port  int
+}
+
+// withDescribedPorts corrects or drops the causes for which diagnose could only guess, because it does not know the
+// lab's images. It also reports the other connections that those images refused.
+func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Finding) ([]diagnose.Finding, error) {
+	refused := map[closedPort]bool{}
+	for _, g := range r.guesses.where(imagemodel.StatedClosedPort) {
+		refused[closedPort{g.Image, int(g.Port)}] = true
+	}
+	unexplained := maps.Clone(refused)
+	var kept []diagnose.Finding
 	for _, f := range causes {
-		var targets []struct {
-			Image string
-			Port  int
+		var uses []struct {
+			Field string
+			closedPort
 		}
-		if f.Rule == "target-port" && !f.Certain && len(l.Images) > 0 {
-			if err := db.SelectContext(ctx, &targets, targetPortsSQL, f.Key); err != nil {
+		isTarget := f.Rule == "target-port"
+		if len(r.lab.Images) > 0 && !f.Certain && (isTarget || isOfProgram(f)) {
+			if err := r.db.SelectContext(ctx, &uses, portsSQL, f.Key); err != nil {
 				return nil, err
 			}
 		}
+		var facts []string
 		listens := false
-		for _, t := range targets {
-			if d := l.Images.Find(t.Image); d != nil {
-				listens = listens || slices.Contains(d.Ports, t.Port)
-				f.Cause = fmt.Sprintf("The targetPort is %d, but %s listens on %v.", t.Port, t.Image, d.Ports)
+		for _, u := range uses {
+			switch d := r.lab.Images.Find(u.Image); {
+			case d == nil:
+			case slices.Contains(d.Ports, u.Port):
+				listens = true
+			case isTarget || refused[u.closedPort]:
+				facts = append(facts, fmt.Sprintf("The %s is %d, but %s %s.", u.Field, u.Port, u.Image, d.Listens()))
+				f.Cause = strings.Join(facts, " ")
+				delete(unexplained, u.closedPort)
 			}
 		}
-		if !listens {
+		if !isTarget || !listens {
 			kept = append(kept, f)
 		}
+	}
+	for c := range unexplained { // summarize sorts the findings
+		message := fmt.Sprintf("A connection to port %d was refused, because this image %s.",
+			c.Port, r.lab.Images.Find(c.Image).Listens())
+		r.findings = append(r.findings, manifests.NewFinding(manifests.Failing, c.Image, message))
 	}
 	return kept, nil
 }

@@ -99,7 +99,7 @@ func (r *review) supplyReferences(ctx context.Context, s *supposition) error {
 				s.standIns = append(s.standIns, added)
 			}
 		default:
-			r.markUsers(ctx, reason, m.Kind, m.Target)
+			r.markUsers(reason, m.Kind, m.Target)
 		}
 	}
 	return nil
