@@ -215,6 +215,7 @@ func labPack() *cobra.Command {
 				fmt.Fprintln(out, "To hand out another file, put it in the lab's files/ folder.")
 			}
 			if l.Manifests {
+				fmt.Fprintf(out, "Lab digest: %s\n", l.Digest())
 				fmt.Fprintf(out, "If the lab offers a check, students run: kuberow lab check %s FOLDER\n", quoteLab(name))
 				return nil
 			}

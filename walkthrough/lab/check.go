@@ -1,12 +1,14 @@
 package lab
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 )
 
@@ -19,6 +21,21 @@ func (l *Lab) checkQuery() []byte {
 		return l.files["grade.sql"]
 	}
 	return l.files["check.sql"]
+}
+
+// hasPrivateQuery reports whether grade.sql is more than students get.
+func (l *Lab) hasPrivateQuery() bool {
+	return l.files["grade.sql"] != nil && !bytes.Equal(l.files["grade.sql"], l.checkQuery())
+}
+
+// hideAllBut hides the criteria that a student's check omits. The findings follow from failures, so it keeps only the
+// check's.
+func (h *Handin) hideAllBut(check *Handin) {
+	for i, r := range h.Results {
+		isSame := func(visible Result) bool { return visible.Criterion == r.Criterion }
+		h.Results[i].hidden = !slices.ContainsFunc(check.Results, isSame)
+	}
+	h.Findings = check.Findings
 }
 
 // checker returns the lab with the students' query in place of the teacher's.

@@ -37,7 +37,7 @@ func (c *Class) CSV(out io.Writer) error {
 				feedback = append(feedback, strings.TrimSuffix(r.title()+": "+r.feedback(), ": "))
 			}
 		}
-		feedback = append(feedback, h.allFindings()...)
+		feedback = slices.Concat(feedback, h.allFindings(), h.gradedBy())
 		notes := slices.Concat(h.Notes, h.reviews())
 		rows = append(rows, append(row,
 			cell(h.Refused), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(notes...)))
@@ -94,6 +94,8 @@ type gradescopeTest struct {
 	MaxScore float64 `json:"max_score"`
 	Status   string  `json:"status"`
 	Output   string  `json:"output"`
+
+	Visibility string `json:"visibility,omitempty"` // Gradescope hides the total while any test is hidden
 }
 
 // Gradescope prints results.json for one student's upload. An invalid upload scores 0, with an explanation.
@@ -114,16 +116,22 @@ func (c *Class) Gradescope(out io.Writer) error {
 		results.Score = h.Score()
 		results.Output = strings.Join(append([]string{"Submitted by " + h.Student}, h.Notes...), "\nNote: ")
 		for i, r := range h.Results {
-			test := gradescopeTest{r.title(), strconv.Itoa(i + 1), r.earned(), r.worth(), "failed", r.feedback()}
+			test := gradescopeTest{r.title(), strconv.Itoa(i + 1), r.earned(), r.worth(), "failed", r.feedback(), ""}
 			if r.Passed {
 				test.Status = "passed"
+			}
+			if r.hidden {
+				test.Visibility = "after_published"
+			}
+			if r.Review != "" {
+				test.Output += "\nMarked for review: " + r.Review
 			}
 			results.Tests = append(results.Tests, test)
 		}
 	}
 	if len(c.Handins) == 1 {
 		h := &c.Handins[0]
-		results.Output = strings.Join(slices.Concat([]string{results.Output}, h.reviews(), h.allFindings()), "\n")
+		results.Output = strings.Join(slices.Concat([]string{results.Output}, h.allFindings(), h.gradedBy()), "\n")
 	}
 	return printJSON(out, results)
 }

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"kuberow/internal/base/archive"
 	"kuberow/internal/server"
+	"kuberow/internal/version"
 	"kuberow/walkthrough/internal/manifests"
 	"kuberow/walkthrough/play"
 )
@@ -43,14 +45,28 @@ func (l *Lab) checkManifestSettings() error {
 }
 
 // GradeOne is Grade for a path that is known to hold one student's work, whatever its folders look like.
+// The result is meant for that student, so it also records which criteria the students' check omits.
 func (l *Lab) GradeOne(ctx context.Context, path string, limit time.Duration) (*Class, error) {
+	class, err := l.gradeOne(ctx, path, limit, false)
+	if err != nil || l.checkQuery() == nil || !l.hasPrivateQuery() || len(class.Handins) != 1 {
+		return class, err
+	}
+	checked, err := l.checker().gradeOne(ctx, path, limit, false)
+	if err != nil {
+		return nil, err
+	}
+	class.Handins[0].hideAllBut(&checked.Handins[0])
+	return class, nil
+}
+
+func (l *Lab) gradeOne(ctx context.Context, path string, limit time.Duration, own bool) (*Class, error) {
 	if !l.Manifests {
 		return l.Grade(ctx, path, limit, func(int, int) {})
 	}
 	if _, err := os.Stat(archive.ExistingPart(path)); err != nil {
 		return nil, err
 	}
-	return l.gradeSubmissions(ctx, []manifests.Submission{manifests.One(path)}, limit, func(int, int) {})
+	return l.gradeTasks(ctx, []manifestTask{{Submission: manifests.One(path), Own: own}}, limit, func(int, int) {})
 }
 
 // CheckFolder grades a student's own manifests with the query that the lab offers for that, or else with grade.sql.
@@ -63,7 +79,7 @@ func (l *Lab) CheckFolder(ctx context.Context, path string) (*Handin, error) {
 	case l.files["grade.sql"] == nil:
 		return nil, errors.New("this lab offers no check; compare your work with its task.md")
 	}
-	class, err := l.GradeOne(ctx, path, ManifestTimeout)
+	class, err := l.gradeOne(ctx, path, ManifestTimeout, true)
 	if err != nil {
 		return nil, err
 	}
@@ -77,31 +93,42 @@ func (l *Lab) gradeManifests(
 	if err != nil {
 		return nil, fmt.Errorf("find submissions: %w", err)
 	}
-	class, err := l.gradeSubmissions(ctx, found, each, progress)
+	tasks := make([]manifestTask, len(found))
+	for i, s := range found {
+		tasks[i].Submission = s
+	}
+	class, err := l.gradeTasks(ctx, tasks, each, progress)
 	if err != nil {
 		return nil, err
 	}
 	for _, file := range others {
 		class.Skipped = append(class.Skipped, Skipped{File: file, Reason: "not a student's folder, archive or upload"})
 	}
+	// Names cannot tell one student's parts from a class. An account, a clone or a complete answer can.
+	isStudent := func(h Handin) bool { return h.Passed() || h.Uploader.ID != "" || exists(filepath.Join(h.File, ".git")) }
+	if len(found) > 1 && !slices.ContainsFunc(class.Handins, isStudent) {
+		for i := range class.Handins {
+			class.Handins[i].Notes = append(class.Handins[i].Notes, separateFolders)
+		}
+	}
 	return class, nil
 }
 
-func (l *Lab) gradeSubmissions(
-	ctx context.Context, found []manifests.Submission, each time.Duration, progress func(done, all int),
+const separateFolders = "graded as separate students; if these folders are one student's work, add a README next to them"
+
+func (l *Lab) gradeTasks(
+	ctx context.Context, tasks []manifestTask, each time.Duration, progress func(done, all int),
 ) (*Class, error) {
-	tasks := make([]manifestTask, len(found))
-	for i, s := range found {
-		tasks[i].Submission = s
-	}
 	verdicts, err := l.runManifestTasks(ctx, tasks, each, progress)
 	if err != nil {
 		return nil, err
 	}
 	class := &Class{Lab: l.Name, doubtedImages: doubtedImages(verdicts)}
+	grader := fmt.Sprintf("kuberow %s, lab digest %s", version.String(), l.Digest())
 	for i, v := range verdicts {
-		v.Handin.File = found[i].Source()
-		v.Handin.Uploader = found[i].Uploader
+		v.Handin.File = tasks[i].Submission.Source()
+		v.Handin.Uploader = tasks[i].Submission.Uploader
+		v.Handin.Grader = grader
 		class.Handins = append(class.Handins, v.Handin)
 	}
 	class.agree()

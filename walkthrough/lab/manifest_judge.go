@@ -21,6 +21,7 @@ type manifestTask struct {
 	Start string // the database after the lab's setup
 	Dir   string // for temporary files
 	Keep  string // if set, where to save the graded cluster
+	Own   bool   // the submission is the user's own folder, whose repository may be read
 }
 
 // run grades one student's manifests. If the files can be applied in several ways, it grades each, and marks the
@@ -34,6 +35,9 @@ func (t *manifestTask) run(ctx context.Context, l *Lab, v *verdict) error {
 		return err
 	}
 	v.Handin.Findings = summarize(set.Findings)
+	if t.Own {
+		v.Handin.Notes = commitNotes(set.Uncommitted(t.Submission.Source()))
+	}
 	if set.Empty() && t.Answer == nil {
 		return errors.New("no manifests found")
 	}

@@ -36,16 +36,16 @@ func labOf(t *testing.T, setup, settings, query string) *Lab {
 // gradeCases grades the repositories as one class, which shares the lab's setup.
 func gradeCases(t *testing.T, l *Lab, cases map[string]gradeCase) map[string]*Handin {
 	dir := t.TempDir()
-	var submissions []manifests.Submission
+	var tasks []manifestTask
 	for student, c := range cases {
 		for name, text := range c.files {
 			name = filepath.Join(dir, student, name)
 			must(t, os.MkdirAll(filepath.Dir(name), 0o700))
 			must(t, os.WriteFile(name, []byte(text), 0o600))
 		}
-		submissions = append(submissions, manifests.One(filepath.Join(dir, student)))
+		tasks = append(tasks, manifestTask{Submission: manifests.One(filepath.Join(dir, student))})
 	}
-	class, err := l.gradeSubmissions(t.Context(), submissions, 10*time.Minute, func(int, int) {})
+	class, err := l.gradeTasks(t.Context(), tasks, 10*time.Minute, func(int, int) {})
 	must(t, err)
 	handins := map[string]*Handin{}
 	for _, h := range class.Handins {
@@ -188,7 +188,7 @@ func TestDescribedPortsOverrideDeclaredOnes(t *testing.T) {
 	if got := class.Handins[0].findings(manifests.Failing); got != nil {
 		t.Errorf("the described port fails: %q", got)
 	}
-	expectText(t, "the feedback", fmt.Sprint(class.Handins[1].allFindings()), "is 80, but ada/shop listens on [81]")
+	expectText(t, "the feedback", fmt.Sprint(class.Handins[1].allFindings()), "is 80, but ada/shop listens on port 81.")
 	var summary strings.Builder
 	class.Table(&summary)
 	expectText(t, "the summary", summary.String(), "most submissions declare other ports for ada/shop\n")

@@ -21,6 +21,14 @@ func (h *Handin) findings(types ...string) (lines []string) {
 
 func (h *Handin) allFindings() []string { return h.findings(manifests.Types...) }
 
+// gradedBy returns a line that names the build and the lab, if the result has them.
+func (h *Handin) gradedBy() []string {
+	if h.Grader == "" {
+		return nil
+	}
+	return []string{"Graded by " + h.Grader + "."}
+}
+
 // reviews returns a line for each criterion that the teacher should decide.
 func (h *Handin) reviews() (lines []string) {
 	for _, r := range h.Results {
@@ -29,6 +37,18 @@ func (h *Handin) reviews() (lines []string) {
 		}
 	}
 	return lines
+}
+
+// commitNotes warns a student that the teacher's clone may get another score.
+func commitNotes(uncommitted []string, err error) []string {
+	switch {
+	case err != nil:
+		return []string{"could not check that these files are committed: " + said(err.Error())}
+	case uncommitted == nil:
+		return nil
+	}
+	return []string{"your last commit may get another score, because these files differ from it: " +
+		strings.Join(uncommitted, ", ")}
 }
 
 // pointsToReview returns a line that says how much of the score has marks, if any has.

@@ -3,6 +3,7 @@ package lab
 import (
 	"archive/zip"
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -90,6 +91,21 @@ func (l *Lab) studentSpec() ([]byte, error) {
 		maps.Copy(spec, map[string]any{"manifests": true, "folder": l.Folder, "namespace": l.Namespace, "steps": steps})
 	}
 	return yaml.Marshal(spec)
+}
+
+// Digest identifies what students get of a lab, whether it is packed or not. If the teacher's copy grades with more
+// than that, a plus sign and a digest of the rest follow.
+func (l *Lab) Digest() string {
+	spec, _ := l.studentSpec() // it was read from YAML
+	digest := digestOf(spec, l.studentFiles())
+	if l.hasPrivateQuery() {
+		digest += "+" + digestOf(l.files["lab.yaml"], l.files["grade.sql"])
+	}
+	return digest
+}
+
+func digestOf(parts ...any) string {
+	return fmt.Sprintf("%.6x", sha256.Sum256(fmt.Appendf(nil, "%q", parts))) // fmt sorts the keys of a map
 }
 
 // packDate is fixed, because the hub recognizes a lab's edition by the checksum of its zip file.

@@ -41,7 +41,7 @@ func (c *Class) Table(out io.Writer) {
 	c.printFindings(out)
 	c.printNotes(out)
 	c.PrintSkipped(out)
-	fmt.Fprintln(out, "\n"+unproven)
+	fmt.Fprintln(out, "\n"+strings.Join(append(c.sample().gradedBy(), unproven), "\n"))
 }
 
 // PrintSkipped lists the files that were not graded as submissions.
@@ -207,10 +207,6 @@ func ranking(out io.Writer, graded []Handin) {
 // One prints a student's feedback, with that student's object names.
 func (h *Handin) One(out io.Writer) {
 	defer section(out, "About the manifests:", h.allFindings())
-	if h.Results == nil {
-		fmt.Fprintf(out, "%s is not graded: %s\n", plain(h.Student, 64), plain(h.Refused, 0))
-		return
-	}
 	const indent, width = "        ", 80
 	for _, r := range h.Results {
 		mark := "·"
@@ -222,9 +218,16 @@ func (h *Handin) One(out io.Writer) {
 			fmt.Fprintln(out, screen.Wrap(plain(text, 0), indent, width))
 		}
 	}
-	fmt.Fprintf(out, "%s: %s of %s\n", plain(h.Student, 64), formatPoints(h.Score()), plural(h.maximum(), "point"))
+	if h.Results == nil {
+		fmt.Fprintf(out, "%s is not graded: %s\n", plain(h.Student, 64), plain(h.Refused, 0))
+	} else {
+		fmt.Fprintf(out, "%s: %s of %s\n", plain(h.Student, 64), formatPoints(h.Score()), plural(h.maximum(), "point"))
+	}
 	for _, note := range slices.Concat(h.Notes, h.reviews()) {
 		fmt.Fprintf(out, "Note: %s\n", plain(note, 0))
+	}
+	for _, line := range h.gradedBy() {
+		fmt.Fprintln(out, line)
 	}
 }
 

@@ -24,6 +24,8 @@ type Result struct {
 	Title      string `json:"title,omitempty"`      // Criterion with the student's names, if different
 	CommonSeen string `json:"commonSeen,omitempty"` // Seen with the names in the lab's files, if different
 	Review     string `json:"review,omitempty"`     // why the teacher should check the result
+
+	hidden bool // from the student, until grades are published
 }
 
 // Handin is the outcome for one submission.
@@ -40,6 +42,7 @@ type Handin struct {
 	Notes    []string     `json:"notes,omitempty"`
 
 	Findings []manifests.Finding `json:"findings,omitempty"`
+	Grader   string              `json:"grader,omitempty"` // for manifests, the build and the lab's digest
 }
 
 // round removes the error of binary fractions, so that 0.1 + 0.2 is 0.3 and three thirds are 1.

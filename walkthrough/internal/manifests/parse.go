@@ -33,6 +33,7 @@ type Set struct {
 	objects  []Object
 	unlisted []Object        // in a kustomization's folder, but not used by it
 	rejected map[string]bool // by canonical form
+	graded   map[string]bool // the files that have objects, or that a kustomization reads
 
 	// What was not applied, and may explain a Lack.
 	drafts   []draft
@@ -67,6 +68,7 @@ func Parse(files Files, options Options) (*Set, error) {
 	}
 	names := slices.Sorted(maps.Keys(files.Content))
 	used, failed := s.addKustomizations(names)
+	s.graded = maps.Clone(used)
 	for _, name := range names {
 		if !used[name] {
 			s.addFile(name)
@@ -206,6 +208,9 @@ func (s *Set) addDocuments(name string, text []byte, isData bool) (rest []byte) 
 			s.report(Skipped, name, "not in the output of "+kustomization)
 		}
 		return rest
+	}
+	if objects != nil {
+		s.graded[name] = true
 	}
 	s.objects = append(s.objects, objects...)
 	return rest
