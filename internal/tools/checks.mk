@@ -28,7 +28,7 @@ GOLANGCI_LINT ?= $(CURDIR)/bin/golangci-lint-2.12.2
 ACTIONLINT ?= $(CURDIR)/bin/actionlint-1.7.12
 LINTERS = $(patsubst $(CURDIR)/%,%,$(filter $(CURDIR)/bin/%,$(GOLANGCI_LINT) $(ACTIONLINT)))
 lint: $(LINTERS) ## Run actionlint, and plainlint, golangci-lint, ESLint and tsc on the files added after LINT_BASELINE (needs npm)
-	$(ACTIONLINT) .github/workflows/*.yml
+	$(ACTIONLINT) .github/workflows/*.yml examples/manifest-lab/starter/.github/workflows/*.yml
 	@echo plainlint; go run ./internal/tools/plainlint $$($(ADDED) --name-only -- '*.go')
 	cd walkthrough/page && npm ci --no-audit --no-fund --silent && npm run --silent lint
 	cd $(WEB) && npm ci --no-audit --no-fund --silent && npm run --silent lint

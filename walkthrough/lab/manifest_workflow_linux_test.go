@@ -1,0 +1,108 @@
+package lab
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+)
+
+const starterRepository = manifestLab + "/starter"
+
+func readAll(t *testing.T, name string) []byte {
+	content, err := os.ReadFile(name)
+	must(t, err)
+	return content
+}
+
+// runWorkflow runs the starter's commands as GitHub does, and returns the job's summary. settings replace those that a
+// teacher enters.
+func runWorkflow(t *testing.T, answer string, settings map[string]string) (summary string, err error) {
+	var workflow struct {
+		Env  map[string]string
+		Jobs struct {
+			Check struct{ Steps []struct{ Run string } }
+		}
+	}
+	must(t, yaml.Unmarshal(readAll(t, starterRepository+"/.github/workflows/check.yml"), &workflow))
+	temp, err := os.MkdirTemp("", "runner") // other users cannot enter t.TempDir
+	must(t, err)
+	t.Cleanup(func() { must(t, os.RemoveAll(temp)) })
+	must(t, os.Chmod(temp, 0o777))
+	repository := filepath.Join(temp, "repository")
+	must(t, os.CopyFS(repository, os.DirFS(starterRepository)))
+	must(t, os.WriteFile(filepath.Join(repository, "app.yaml"), []byte(answer), 0o644))
+	summaryFile := filepath.Join(temp, "summary")
+	env := []string{
+		"PATH=/usr/bin:/bin", "HOME=" + temp, "TMPDIR=" + temp, "RUNNER_TEMP=" + temp, "GITHUB_STEP_SUMMARY=" + summaryFile,
+	}
+	for name := range workflow.Env {
+		env = append(env, name+"="+settings[name])
+	}
+	for _, step := range workflow.Jobs.Check.Steps {
+		cmd := exec.CommandContext(t.Context(), "bash", "-e", "-c", step.Run)
+		cmd.Dir = repository
+		cmd.Env = env
+		if os.Geteuid() == 0 {
+			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
+		}
+		var out []byte
+		if out, err = cmd.CombinedOutput(); err != nil {
+			t.Logf("%s", out)
+			break
+		}
+	}
+	return string(readAll(t, summaryFile)), err
+}
+
+func TestStarterWorkflow(t *testing.T) {
+	if _, err := exec.LookPath("curl"); err != nil {
+		t.Skip("curl is not installed")
+	}
+	l := mustOpen(t, manifestLab)
+	if !bytes.Equal(readAll(t, starterRepository+"/README.md"), readAll(t, manifestLab+"/task.md")) {
+		t.Error("the starter's README differs from task.md")
+	}
+	self, err := os.Executable() // which acts as kuberow
+	must(t, err)
+	packed, err := l.Packed()
+	must(t, err)
+	downloads := map[string][]byte{"KUBEROW": readAll(t, self), "LAB": packed}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = w.Write(slices.Concat(downloads[r.URL.Path[1:]], []byte(r.URL.RawQuery)))
+	}))
+	defer server.Close()
+	for name, c := range map[string]struct {
+		answer, changed, want string
+		passes                bool
+	}{
+		"right":          {shopAnswer(t), "", "10 of 10 points\n    Graded by kuberow v", true},
+		"wrong":          {shopAnswer(t, "targetPort: 80", "targetPort: 81"), "", "The targetPort is 81", false},
+		"changed binary": {shopAnswer(t), "KUBEROW", "Not checked: " + server.URL + "/KUBEROW", false},
+		"changed lab":    {shopAnswer(t), "LAB", "Not checked: " + server.URL + "/LAB", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			settings := map[string]string{}
+			for file, content := range downloads {
+				settings[file+"_URL"] = server.URL + "/" + file
+				settings[file+"_SHA256"] = fmt.Sprintf("%x", sha256.Sum256(content))
+			}
+			settings[c.changed+"_URL"] += "?appended"
+			summary, err := runWorkflow(t, c.answer, settings)
+			checked := strings.Contains(summary, l.Digest())
+			if (err == nil) != c.passes || !strings.Contains(summary, c.want) || checked != (c.changed == "") {
+				t.Errorf("%v; want %q in the summary:\n%s", err, c.want, summary)
+			}
+		})
+	}
+}
