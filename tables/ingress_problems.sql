@@ -40,6 +40,33 @@ WHERE (o.key GLOB '/registry/ingress/*' OR o.key GLOB '/registry/gateway.network
   AND {{complete kind || 'Class.' || api_group; ''}}
 
 UNION ALL
+-- An Ingress can also get its class from an older annotation, or from the default.
+SELECT 'unserved' AS rule, o.key, 'no address' AS symptom,
+  printf('It has no address, so likely no controller serves its class, %s.', class.value)
+    || coalesce(' That class belongs to the controller ' || (definition.value ->> '$.spec.controller') || '.', '')
+    || iif(EXISTS (SELECT * FROM live WHERE key = '/registry/ingressclasses/kuberow'),
+      ' The built-in controller serves the class kuberow.', '') AS cause,
+  json_set(json_object(o.key, '$.spec.ingressClassName', o.key, '$.metadata.annotations."kubernetes.io/ingress.class"',
+      '/registry/ingressclasses/' || class.value, '$', 'partial', 1), {{identity 'class', class.value}}) AS suspects,
+  'kubectl get ingressclasses' AS command
+FROM all_objects AS o,
+  json_each(json_array(coalesce(o.json ->> '$.spec.ingressClassName',
+    o.json ->> '$.metadata.annotations."kubernetes.io/ingress.class"',
+    (SELECT name FROM all_objects WHERE key GLOB '/registry/ingressclasses/*'
+      AND json ->> '$.metadata.annotations."ingressclass.kubernetes.io/is-default-class"' = 'true')))) AS class,
+  {{lookup '/registry/ingressclasses/' || class.value}} AS definition
+WHERE o.key GLOB '/registry/ingress/*' AND class.value IS NOT NULL
+  AND o.json -> '$.status.loadBalancer.ingress[0]' IS NULL AND {{waited o.created}} > 10
+  AND iif(definition.value IS NULL, o.json ->> '$.spec.ingressClassName' IS NULL,
+    definition.value ->> '$.spec.controller' <> 'kuberow.dev/ingress')
+  AND {{complete 'IngressClass.networking.k8s.io'; ''}} AND {{complete 'ClusterRole.rbac.authorization.k8s.io'; ''}}
+  -- Some controllers publish no address. One may run if it has a role, unless the pods are simulated.
+  AND NOT (EXISTS (SELECT * FROM all_objects WHERE key GLOB '/registry/clusterroles/*'
+      AND instr(json, '"ingressclasses"') AND NOT instr(json, '"kubernetes.io/bootstrapping"'))
+    AND NOT EXISTS (SELECT * FROM all_objects
+      WHERE key GLOB '/registry/pods/*' AND instr(json, '"imageID":"simulated://')))
+
+UNION ALL
 SELECT 'backend' AS rule, b.key, 'requests fail' AS symptom,
   iif(s.value IS NULL,
     printf('It sends requests to service/%s, which does not exist.', service),

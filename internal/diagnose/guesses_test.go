@@ -236,6 +236,16 @@ func serviceGuesses() []guess {
 			objects: []string{client, service("db", 81)}, earlier: []string{service("db", 80)},
 		},
 		{
+			text: "so likely no controller serves its class", unless: "a controller has a role to read the classes",
+			objects: []string{
+				document("networking.k8s.io/v1", "IngressClass", "own", "spec: {controller: example.com/own}"),
+				document("networking.k8s.io/v1", "Ingress", "web", "spec: {ingressClassName: own}"),
+			},
+			later: []string{
+				document("rbac.authorization.k8s.io/v1", "ClusterRole", "own", "rules: [{resources: [ingressclasses]}]"),
+			},
+		},
+		{
 			text: "but the pods likely listen on", unless: "their spec names the target port",
 			objects: []string{server(""), document("v1", "Service", "s",
 				"spec: {selector: {app: p}, ports: [{port: 80, targetPort: 8080}]}")},
