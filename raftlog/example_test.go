@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -17,8 +18,8 @@ import (
 	"kuberow/sqlstore"
 )
 
-// A write needs a majority of the members. Two of three keep every acknowledged write and accept new ones, but one
-// alone accepts none.
+// An election needs a majority of the members, and so does a write. Two of three elect a leader that has every
+// acknowledged write. One alone asks for votes, but gets none.
 func Example_lostLeader() {
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "example")
@@ -28,27 +29,37 @@ func Example_lostLeader() {
 	defer c.close()
 
 	first := c.create(ctx, "/a")
+	firstTerm := c.node(first).Status().Term
 	fmt.Println("three members wrote /a at revision", c.revisionOf(ctx, first, "/a"))
 
 	c.stop(first)
 	second := c.create(ctx, "/b") // waits for an election
-	fmt.Println("another member leads:", second != first)
+	fmt.Println("another member leads, in a later term:", c.node(second).Status().Term > firstTerm)
 	fmt.Println("it has /a at revision", c.revisionOf(ctx, second, "/a"))
 	fmt.Println("two members wrote /b at revision", c.revisionOf(ctx, second, "/b"))
 
 	c.stop(second)
-	limited, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
-	defer cancel()
 	last := 1 + 2 + 3 - first - second
-	_, err = c.node(last).Propose(limited, createCommand("/c"))
-	fmt.Println("one member wrote /c:", err == nil)
+	fmt.Println("one member wins an election:", c.winsElection(last))
 
 	// Output:
 	// three members wrote /a at revision 2
-	// another member leads: true
+	// another member leads, in a later term: true
 	// it has /a at revision 2
 	// two members wrote /b at revision 3
-	// one member wrote /c: false
+	// one member wins an election: false
+}
+
+// winsElection waits until a member leads, or has lost an election. It has lost one when it begins the next.
+func (c *cluster) winsElection(id uint64) bool {
+	const twoElections = 4 // each asks the two other members
+	before := c.voteRequests[id].Load()
+	for poll := time.Tick(10 * time.Millisecond); c.node(id).Status().Leader != id; <-poll {
+		if c.voteRequests[id].Load() >= before+twoElections {
+			return false
+		}
+	}
+	return true
 }
 
 // createCommand writes a key unless it exists. That makes it safe to repeat a proposal whose outcome is unknown.
@@ -76,7 +87,8 @@ func (c *cluster) create(ctx context.Context, key string) uint64 {
 
 // A cluster is three members in one process, each with its own file. It is also the network between them.
 type cluster struct {
-	stores map[uint64]*sqlstore.Store
+	stores       map[uint64]*sqlstore.Store
+	voteRequests [4]atomic.Int64 // by sender
 
 	mu      sync.Mutex
 	running map[uint64]*raftlog.Node
@@ -133,6 +145,9 @@ func (c *cluster) close() {
 // Send drops the messages for a member that has stopped, as a real network would.
 func (c *cluster) Send(messages []*raftpb.Message) {
 	for _, m := range messages {
+		if m.GetType() == raftpb.MsgPreVote { // the first message of an election
+			c.voteRequests[m.GetFrom()].Add(1)
+		}
 		if node := c.node(m.GetTo()); node != nil {
 			node.Receive(proto.CloneOf(m))
 		}
