@@ -132,6 +132,8 @@ func TestStartHere(t *testing.T) {
 		t.Errorf("start_here lists %q", names)
 	}
 	s.expect(t, "SELECT name FROM start_here", names...)
+	// The README's query must fit a terminal, with the seven columns of sqlite3's box.
+	s.expect(t, "SELECT max(length(name)) + max(length(purpose)) + 7 <= 80 AND count(purpose) = count(*) FROM start_here", "1")
 }
 
 func TestStartHereFollowsADeploymentToItsPods(t *testing.T) {
