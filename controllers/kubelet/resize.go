@@ -86,8 +86,12 @@ func sameResource(a, b *corev1.ResourceRequirements, name corev1.ResourceName) b
 // needsRestart reports whether the resizePolicy of c requires the attempt id to be replaced.
 func (r *resizeState) needsRestart(id string, c *corev1.Container) bool {
 	applied, ok := r.outdated[id]
-	return ok && slices.ContainsFunc(c.ResizePolicy, func(p corev1.ContainerResizePolicy) bool {
-		return p.RestartPolicy == corev1.RestartContainer && !sameResource(&applied, &c.Resources, p.ResourceName)
+	return ok && resizeRestarts(&applied, c)
+}
+
+func resizeRestarts(applied *corev1.ResourceRequirements, c *corev1.Container) bool {
+	return slices.ContainsFunc(c.ResizePolicy, func(p corev1.ContainerResizePolicy) bool {
+		return p.RestartPolicy == corev1.RestartContainer && !sameResource(applied, &c.Resources, p.ResourceName)
 	})
 }
 

@@ -233,12 +233,13 @@ func (k *Kubelet) write(key reconcile.Key, w *worker, pod *corev1.Pod, now time.
 	}
 	in := k.statusInput(w, pod, now)
 	status := makeStatus(in)
+	why := reasonForStatus(in, &status, w.killed)
 	w.mu.Unlock()
 	k.hideSecretsInStatus(pod, &status)
 
 	if !equality.Semantic.DeepEqual(pod.Status, status) {
 		write := k.statusWrite(key, pod, status)
-		write.Reason = reasonForStatus(pod, &status)
+		write.Reason = why
 		if pod.DeletionTimestamp != nil {
 			write = reconcile.Because(mustStop, key, write)
 		}

@@ -39,20 +39,44 @@ func (k *Kubelet) isBystander(key reconcile.Key, c reconcile.Object) bool {
 	return w.volumes != nil
 }
 
-// reasonForStatus returns what prompted a pod's new status, or "" if a change did.
-func reasonForStatus(pod *corev1.Pod, status *corev1.PodStatus) string {
+// reasonForStatus returns what prompted a pod's new status, or "" if a change did. killed has the IDs of the containers
+// that the kubelet has stopped.
+func reasonForStatus(in statusInput, status *corev1.PodStatus, killed map[string]bool) string {
+	pod := in.pod
+	exited := func(now corev1.ContainerStatus) bool {
+		was := oldContainerStatus(pod, now.Name)
+		return exitsAndRestarts(&now) > exitsAndRestarts(was) && !replacedByEdit(in, was, &now, killed)
+	}
 	switch {
 	case pod.DeletionTimestamp != nil:
 		return ""
 	case status.Reason == "DeadlineExceeded":
 		return reconcile.Deadline
-	case exitsAndRestarts(status) > exitsAndRestarts(&pod.Status):
+	case slices.ContainsFunc(status.InitContainerStatuses, exited), slices.ContainsFunc(status.ContainerStatuses, exited):
 		return reconcile.ContainerExited
 	case probeChanged(pod.Spec.Containers, pod.Status.ContainerStatuses, status.ContainerStatuses),
 		probeChanged(pod.Spec.InitContainers, pod.Status.InitContainerStatuses, status.InitContainerStatuses):
 		return reconcile.Probe
 	}
 	return ""
+}
+
+// replacedByEdit reports whether a container has stopped or restarted because its image or its resources were edited.
+func replacedByEdit(in statusInput, was, now *corev1.ContainerStatus, killed map[string]bool) bool {
+	if was == nil {
+		return false
+	}
+	exitedByItself := was.State.Running != nil && !killed[was.ContainerID]
+	replacementExited := now.ContainerID != was.ContainerID && now.State.Running == nil
+	c, found := findContainer(in.pod, was.Name)
+	if !found || exitedByItself || replacementExited {
+		return false
+	}
+	hadOtherImage := func(run *Container) bool {
+		return run.ID == was.ContainerID && run.SpecHash != "" && run.SpecHash != specHash(c.Container)
+	}
+	return slices.ContainsFunc(in.sandbox.attempts(c.Name), hadOtherImage) ||
+		was.State.Running != nil && was.Resources != nil && resizeRestarts(was.Resources, c.Container)
 }
 
 // probeChanged reports whether a probe has a new result for a container that keeps running.
@@ -62,7 +86,7 @@ func probeChanged(containers []corev1.Container, was, now []corev1.ContainerStat
 		isRunning := func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.State.Running != nil }
 		before := slices.IndexFunc(was, isRunning)
 		after := slices.IndexFunc(now, isRunning)
-		if before < 0 || after < 0 {
+		if before < 0 || after < 0 || was[before].ContainerID != now[after].ContainerID {
 			continue
 		}
 		if c.ReadinessProbe != nil && was[before].Ready != now[after].Ready ||
@@ -74,15 +98,16 @@ func probeChanged(containers []corev1.Container, was, now []corev1.ContainerStat
 }
 
 // exitsAndRestarts grows when a container exits, when it backs off, and when it is restarted.
-func exitsAndRestarts(status *corev1.PodStatus) (n int32) {
-	for _, c := range slices.Concat(status.InitContainerStatuses, status.ContainerStatuses) {
-		n += 3 * c.RestartCount
-		if lastEnd(&c) != nil {
-			n++
-		}
-		if c.State.Waiting != nil && c.State.Waiting.Reason == reasonCrashLoop {
-			n++
-		}
+func exitsAndRestarts(c *corev1.ContainerStatus) int32 {
+	if c == nil {
+		return 0
+	}
+	n := 3 * c.RestartCount
+	if lastEnd(c) != nil {
+		n++
+	}
+	if c.State.Waiting != nil && c.State.Waiting.Reason == reasonCrashLoop {
+		n++
 	}
 	return n
 }

@@ -43,7 +43,7 @@ func TestWhatPromptedAStatus(t *testing.T) {
 		pod.Spec.Containers[0].ReadinessProbe = probes[readinessProbe]
 		pod.Spec.Containers[0].StartupProbe = probes[startupProbe]
 		pod.Status = status(c.before)
-		if got := reasonForStatus(pod, new(status(c.after))); got != c.want {
+		if got := reasonForStatus(statusInput{pod: pod}, new(status(c.after)), nil); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}
