@@ -28,6 +28,8 @@ type Hold struct {
 	// Release is the write that ended the hold, followed by its causes up to the request. It is empty while the hold
 	// lasts.
 	Release []Row
+
+	inUse string // such as "pod/web uses it"; only Explain sets it, because it describes the present
 }
 
 const (

@@ -36,6 +36,9 @@ func Explain(ctx context.Context, db sqlx.QueryerContext, key string) ([]Section
 	switch {
 	case deletion == nil:
 	case chain[0].Version != 0:
+		if err := deletion.findUsers(ctx, db, key); err != nil {
+			return nil, err
+		}
 		sections = append(sections, deletion.Sections()...)
 	case len(deletion.Holds) == 0: // a forced deletion writes twice
 	case deletion.isGraceful():
@@ -70,6 +73,9 @@ func (d *Deletion) Sections() []Section {
 		heading := fmt.Sprintf("Held by %s, until:", hold)
 		if len(hold.Release) == 0 {
 			heading = fmt.Sprintf("Still held by %s.", hold)
+		}
+		if hold.inUse != "" {
+			heading = fmt.Sprintf("Still held by %s, because %s.", hold, hold.inUse)
 		}
 		sections = append(sections, Section{heading, hold.Release})
 	}
