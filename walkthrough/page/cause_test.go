@@ -112,6 +112,23 @@ func TestWhyFollowsANodeFailure(t *testing.T) {
 	expectInOrder(t, s.rippleOf("saboteur"), `NotReady`, `not ready`, `2 addresses`, `evicted`, `3 addresses`)
 }
 
+func TestRippleShowsThatAServiceDroppedAPod(t *testing.T) {
+	s := serve(t, deterministic)
+	s.createWorkload(appsAPI+"deployments", `"replicas":3,`+selected)
+	s.createWorkload(coreAPI+"services", `"selector":{"app":"w"},"ports":[{"port":80}]`)
+	for method, body := range map[string]string{"PATCH": `{"metadata":{"labels":{"app":null}}}`, "DELETE": `{}`} {
+		pod := column[string](s, `SELECT name FROM live JOIN kv USING (id)
+			WHERE resource = 'pods' AND value ->> '$.metadata.labels.app' = 'w'`)[0]
+		s.as("ben", method, coreAPI+"pods/"+pod, body)
+		expectInOrder(t, s.rippleOf("ben"), `endpointslice-controller +2 addresses`, `Running, ready`, `3 addresses`)
+		direct := column[string](s, `SELECT agent FROM request WHERE agent GLOB 'endpoint*' AND NOT cause_inferred
+			AND cause_revision = (SELECT max(revision) FROM request WHERE user = 'ben')`)
+		if len(direct) != 2 {
+			t.Errorf("the %s request is the cause of writes by %q, want both controllers of endpoints", method, direct)
+		}
+	}
+}
+
 func TestRetryFollowsTheFailure(t *testing.T) {
 	s := serve(t, deterministic)
 	s.createWorkload(batchAPI+"jobs", failingJob)
@@ -136,11 +153,39 @@ func (s *served) deleteClaimInUse(whileHeld func()) {
 
 const claimKey = "/registry/persistentvolumeclaims/default/data"
 
+// The controllers are the reference: an object is gone as soon as the last user that why names is.
+func TestWhyNamesWhatUsesAClaimOrVolume(t *testing.T) {
+	s := serve(t, deterministic)
+	const spec = `"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}}}`
+	const data = `"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"data"}}]`
+	s.as("ann", "POST", coreAPI+"persistentvolumeclaims", `{"metadata":{"name":"data"},`+spec+`}`)
+	for _, pod := range [][2]string{
+		{"a-unscheduled", data + `,"nodeSelector":{"disk":"none"}`},
+		{"b", data},
+		{"c", data},
+		{"d", `"volumes":[{"name":"v","ephemeral":{"volumeClaimTemplate":{` + spec + `}}}]`},
+	} {
+		s.as("ann", "POST", coreAPI+"pods",
+			`{"metadata":{"name":"`+pod[0]+`"},"spec":{"containers":[{"name":"c","image":"nginx"}],`+pod[1]+`}}`)
+	}
+	volume := column[string](s, `SELECT volume FROM persistentvolumeclaims WHERE name = 'data'`)[0]
+	s.as("ann", "DELETE", "/api/v1/persistentvolumes/"+volume, `{}`)
+	expectInOrder(t, s.why("/registry/persistentvolumes/"+volume), `pv-protection, because the claim default/data uses it`)
+	s.as("ann", "DELETE", coreAPI+"persistentvolumeclaims/d-v", `{}`)
+	expectInOrder(t, s.why("/registry/persistentvolumeclaims/default/d-v"), `because pod/d uses it`)
+	s.as("ann", "DELETE", coreAPI+"persistentvolumeclaims/data", `{}`)
+	expectInOrder(t, s.why(claimKey), `because pod/b and 1 other pod use it`)
+	s.as("ann", "DELETE", coreAPI+"pods/b", `{}`)
+	expectInOrder(t, s.why(claimKey), `because pod/c uses it`)
+	s.as("ann", "DELETE", coreAPI+"pods/c", `{}`)
+	expectInOrder(t, s.why(claimKey), `pvc-protection, until:\n.*data +deleted`)
+}
+
 func TestDeletionNamesRequestHoldAndRelease(t *testing.T) {
 	s := serve(t, deterministic)
 	s.deleteClaimInUse(func() {
 		expectInOrder(t, s.why(claimKey), `created .* by ann`, `Deletion requested:\n.* by alice`,
-			`Still held by the finalizer kubernetes.io/pvc-protection`)
+			`Still held by the finalizer kubernetes.io/pvc-protection, because pod/w uses it\.`)
 		s.checkDeletionView()
 	})
 	expectInOrder(t, s.why(claimKey), `^Deletion requested:\n.* by alice`,

@@ -74,6 +74,8 @@ const writesOfRipple = `
 			WHEN kv.value ->> '$.spec.replicas' < prev.value ->> '$.spec.replicas' THEN 'shrank'
 			WHEN kv.value ->> '$.status.availableReplicas' > coalesce(prev.value ->> '$.status.availableReplicas', 0)
 				THEN 'available'
+			WHEN prev.value ->> '$.metadata.labels.app' <> coalesce(kv.value ->> '$.metadata.labels.app', '')
+				THEN 'left' -- its selector
 			WHEN path NOT GLOB '*/status' THEN 'edited'
 			WHEN kv.value ->> '$.status.phase' IN ('Succeeded', 'Failed') THEN 'ended'
 			ELSE 'status' END AS did
@@ -83,7 +85,7 @@ const writesOfRipple = `
 // possibleCauses is what can make a controller do something in this test, by kubernetes.io's account.
 var possibleCauses = map[string]string{
 	"deployment-controller replicasets shrank":      `deployments (edited|grew|shrank)|replicasets available`,
-	"replicaset-controller pods created":            `replicasets (created|grew|shrank|edited)|pods terminating`,
+	"replicaset-controller pods created":            `replicasets (created|grew|shrank|edited)|pods (terminating|left)`,
 	"replicaset-controller pods terminating":        `replicasets (grew|shrank|edited)`,
 	"replicaset-controller replicasets available":   `pods status|replicasets `,
 	"job-controller pods created":                   `jobs (created|edited)|pods (ended|terminating|deleted)`,

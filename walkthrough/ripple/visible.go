@@ -15,6 +15,7 @@ const noticeableWait = time.Second
 func visible(rows []Row) []bool {
 	drawn := outcomes(rows)
 	markLastingEndpoints(rows, drawn)
+	markDirectEndpoints(rows, drawn)
 	markLostReadiness(rows, drawn)
 	markLastRestarts(rows, drawn)
 	causes := map[int64]bool{} // by revision
@@ -91,6 +92,18 @@ func markLastingEndpoints(rows []Row, marked []bool) {
 			done[r.Key] = true
 		}
 		previous[r.Key] = i
+	}
+}
+
+// markDirectEndpoints marks each EndpointSlice's last reaction to the command itself. It shows that a Service dropped a
+// pod that was relabeled or deleted, even if a replacement soon took its place.
+func markDirectEndpoints(rows []Row, marked []bool) {
+	done := map[string]bool{}
+	for i := range slices.Backward(rows) {
+		if r := &rows[i]; r.Kind == "EndpointSlice" && r.Step == 1 && !done[r.Key] {
+			marked[i] = true
+			done[r.Key] = true
+		}
 	}
 }
 

@@ -56,7 +56,7 @@ type Controller struct {
 	// IgnoresLabels means that a change of labels or annotations is never the cause of its writes.
 	IgnoresLabels bool
 
-	// Bystander reports that a change cannot cause a key's writes. Without For, there are no trials to find that out.
+	// Bystander reports that a change cannot cause a key's writes. Trials need For, and test only edits.
 	Bystander func(Key, Object) bool
 
 	// Heartbeats has the runner time the heartbeats of some of the resources in Keys.

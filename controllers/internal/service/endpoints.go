@@ -36,6 +36,7 @@ func EndpointsController() reconcile.Controller {
 		Keys: reconcile.Watches{reconcile.Services: reconcile.Itself, reconcile.Pods: servicePodKeys,
 			reconcile.Endpoints: endpointsKeys},
 		Significant: changesTraffic,
+		Bystander:   hasNoAddress,
 		Step:        reconcile.EachKey(syncEndpoints),
 	}
 }

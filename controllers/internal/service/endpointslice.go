@@ -41,6 +41,7 @@ func EndpointSlice() reconcile.Controller {
 			reconcile.Nodes:          zoneKeys,
 		},
 		Significant: changesTraffic,
+		Bystander:   hasNoAddress,
 		Step:        reconcile.Each(reconcile.Services, syncSlices),
 	}
 }

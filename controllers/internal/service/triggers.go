@@ -14,3 +14,10 @@ func changesTraffic(c reconcile.Object) bool {
 	return c.Resource != reconcile.Pods ||
 		workload.PodBecame(c, serves) || workload.PodCeased(c, serves) || workload.Reassigned(c)
 }
+
+// hasNoAddress matches a change of a pod that cannot be an endpoint yet, such as the replacement of a relabeled pod.
+func hasNoAddress(_ reconcile.Key, c reconcile.Object) bool {
+	lacks := func(p *corev1.Pod) bool { return p == nil || len(podIPs(p)) == 0 }
+	prev, now := reconcile.Versions[*corev1.Pod](c)
+	return c.Resource == reconcile.Pods && (prev != nil || now != nil) && lacks(prev) && lacks(now)
+}
