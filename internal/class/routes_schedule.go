@@ -39,10 +39,7 @@ func (h *hub) receiveSchedule(_ http.ResponseWriter, r *http.Request) (any, erro
 		return nil, err
 	}
 	changes, err := h.loadTimetable(t, query.Has("preview"))
-	remarks := t.describeBreaks()
-	if warning := zoneWarning(t.TimeZone); warning != "" {
-		remarks = append(remarks, warning)
-	}
+	remarks := slices.Concat(t.warnings, t.describeBreaks())
 	return map[string]any{"changes": changes, "text": t.Text, "remarks": remarks}, err
 }
 

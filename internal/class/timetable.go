@@ -28,6 +28,7 @@ type timetable struct {
 	weeks    []week
 	slots    []*slot // of all weeks
 	checksum string  // of the file, without its comments and layout
+	warnings []string
 }
 
 // exerciseFinder returns a request for the exercise that a schedule names.
@@ -51,6 +52,12 @@ func readTimetable(name string, raw []byte, start, zone string, find exerciseFin
 	t := &timetable{
 		storedSchedule: storedSchedule{Text: string(text), Start: start, TimeZone: zone},
 		name:           name, first: first, zone: location, checksum: fmt.Sprintf("%x", sha256.Sum256(meaning)),
+	}
+	for _, warning := range syllabus.Warnings(weeks, first) {
+		t.warnings = append(t.warnings, name+": "+warning)
+	}
+	if warning := zoneWarning(zone); warning != "" {
+		t.warnings = append(t.warnings, warning)
 	}
 	for _, w := range weeks {
 		if err := t.addWeek(w, find); err != nil {
@@ -84,7 +91,7 @@ func (t *timetable) startOfWeek(week int) int64 {
 
 // describeBreaks lets the teacher see how long each break was taken to be.
 func (t *timetable) describeBreaks() (all []string) {
-	day := func(seconds int64) string { return time.Unix(seconds, 0).In(t.zone).Format("Monday, January 2") }
+	day := func(seconds int64) string { return time.Unix(seconds, 0).In(t.zone).Format(syllabus.DayLayout) }
 	for _, w := range t.weeks {
 		for _, b := range w.Breaks {
 			all = append(all, fmt.Sprintf("the break %q lasts from %s to %s", b.Title, day(b.StartsAt), day(b.EndsAt-1)))

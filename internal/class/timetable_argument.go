@@ -84,7 +84,7 @@ func (h *hub) assignScheduleArgument() error {
 	if err != nil || t == nil {
 		return err
 	}
-	if warning := zoneWarning(t.TimeZone); warning != "" {
+	for _, warning := range t.warnings {
 		h.log.Print(warning)
 	}
 	if t.Command == last.Command {

@@ -167,6 +167,24 @@ func TestZoneAbbreviationNamesItsRegion(t *testing.T) {
 	c.rejects("POST schedule?start=2030-09-02&timeZone=PST", "weeks: [{title: A}]", "America/Los_Angeles")
 }
 
+func TestAmbiguousScheduleWarnsAndKeepsItsDates(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const plan = "due: 23:59\nweeks: [{title: A, exercises: [1]}, {break: 10 days}, {title: B, exercises: [2]}]"
+	check(t, os.WriteFile("plan.yaml", []byte(plan), 0o600))
+	c := openQuietly(t, Config{Schedule: "plan.yaml", Start: "2030-03-18", TimeZone: "UTC"}, "2030-03-01T00:00")
+	for _, warning := range []string{
+		"line 1: 23:59 alone means the week's first day, Monday, March 18, but with AM or PM it would mean Sunday, March 24",
+		"ends on Sunday, March 31, not on Wednesday, April 3",
+	} {
+		c.logged(warning)
+		expect(t, c.asStaff(c.key, loadLine+"&preview", plan), 200, warning)
+		c.reopen(c.Config) // an unchanged file is not loaded again, but its warnings are repeated
+	}
+	if a := c.assignment(3); a.formatTime(a.DueAt) != "2030-04-01T23:59:00Z" {
+		t.Errorf("lesson 2 is due at %s", a.formatTime(a.DueAt))
+	}
+}
+
 func TestStudentsSeeBreaks(t *testing.T) {
 	t.Chdir(t.TempDir())
 	c := openQuietly(t, Config{}, "2030-03-01T00:00")

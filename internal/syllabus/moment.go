@@ -24,6 +24,10 @@ type Moment struct {
 	Date    Date          `json:",omitzero"`  // replaces Week, Day and Weekday
 	Zone    string        `json:",omitempty"` // as the pages show it after a time, such as CEST or GMT+2
 	Line    int           `json:"-"`
+
+	// rival is the 24-hour time that put the moment on the week's first day, with the day that a 12-hour time would
+	// have inherited. It is nil if there is no such time.
+	rival *Moment
 }
 
 // Local returns the moment in the form 2030-01-31T23:59, or "" for never. It counts days on the calendar, so daylight
@@ -76,7 +80,7 @@ var (
 
 // parseMoment accepts "never", or a day and a time of day in either order, of which one may be missing. That one
 // is taken from usual. edge is what midnight means: the start of the day for an opening time, and its end for a deadline.
-func parseMoment(text string, usual Moment, edge string) (Moment, error) {
+func parseMoment(text string, line int, usual Moment, edge string) (Moment, error) {
 	plain := filler.ReplaceAllString(isoSeparator.ReplaceAllString(strings.ToLower(text), "$1 $2"), " ")
 	plain = strings.Join(strings.Fields(plain), " ")
 	if plain == "never" {
@@ -84,10 +88,11 @@ func parseMoment(text string, usual Moment, edge string) (Moment, error) {
 	}
 	m := Moment{Clock: cmp.Or(usual.Clock, edge)}
 	// Released schedules rely on a 24-hour time alone being on the week's first day.
-	if _, err := time.Parse("15:04", plain); err != nil && isOnlyTime(plain) {
-		m.Day = usual.Day
-		m.Weekday = usual.Weekday
-		m.Date = usual.Date
+	if _, err := time.Parse("15:04", plain); err == nil {
+		m.rival = new(*cmp.Or(usual.rival, &usual))
+		m.rival.Clock, m.rival.Line = plain, line
+	} else if isOnlyTime(plain) {
+		m.Day, m.Weekday, m.Date, m.rival = usual.Day, usual.Weekday, usual.Date, usual.rival
 	}
 	if err := m.read(plain, edge); err != nil {
 		return Moment{}, fmt.Errorf("invalid time %q; %w", text, err)

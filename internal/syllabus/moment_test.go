@@ -111,7 +111,7 @@ func TestTimeInheritsItsDay(t *testing.T) {
 func TestBreakLastsAsLongAsItSays(t *testing.T) {
 	for name, length := range map[string]int{
 		"Holidays": 1, "Reading week": 1, "Week 8": 1, "2 weeks": 2, "Winter (three weeks)": 3, "A 2-week break": 2,
-		"Spring (2 wks)": 2,
+		"Spring (2 wks)": 2, "10 days": 1, "14 days (2 weeks)": 2, "2.5 weeks": 1, "2 weeks and 3 days": 2,
 	} {
 		t.Run(name, func(t *testing.T) {
 			weeks, err := Parse("plan.yaml", fmt.Appendf(nil, "weeks:\n- title: A\n- break: %s\n- title: B", name))

@@ -13,6 +13,7 @@ import (
 type parser struct {
 	err    error
 	oneDay bool // the file has sessions instead of weeks
+	visits int  // of nodes; aliases can make a small file stand for millions
 }
 
 func (p *parser) fail(n *yaml.Node, format string, args ...any) {
@@ -42,6 +43,9 @@ func (p *parser) expect(n *yaml.Node, kind yaml.Kind, description string) *yaml.
 	value := resolve(n)
 	if value != nil && value.Kind != kind {
 		p.fail(n, "expected %s", description)
+	}
+	if p.visits++; value != nil && p.visits > maxVisits {
+		p.fail(n, "the schedule is too long once its aliases are expanded")
 	}
 	if value == nil || p.err != nil {
 		return new(yaml.Node)

@@ -15,7 +15,10 @@ import (
 	"kuberow/internal/base/textfile"
 )
 
-const maxFileBytes = 64 << 10
+const (
+	maxFileBytes = 64 << 10
+	maxVisits    = 2 * maxFileBytes // more than a file without aliases needs
+)
 
 // Parse reads a schedule. An error has the file's name and the line. The caller must check that the exercises exist.
 func Parse(name string, raw []byte) ([]Week, error) {
@@ -93,7 +96,7 @@ func (p *parser) moment(n *yaml.Node, inherited Moment, edge string) Moment {
 	if p.oneDay {
 		usual = Moment{Clock: inherited.Clock}
 	}
-	m, err := parseMoment(p.text(n), usual, edge)
+	m, err := parseMoment(p.text(n), n.Line, usual, edge)
 	if err != nil {
 		p.fail(n, "%v", err)
 	}

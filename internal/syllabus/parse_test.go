@@ -61,18 +61,22 @@ func TestMistakesHaveTheirLine(t *testing.T) {
 		{"- break", "  title", `line 5: the field "title" is repeated`},
 		{"- break", "---\n- break", "line 5: a schedule is one"},
 		{"Holidays", "2", "line 5: expected the name"},
-		{"Holidays", "1.5 weeks", "line 5: a break lasts a whole number"},
+		{"Holidays", "0 weeks", "line 5: a break lasts a whole number"},
 		{"17:00", "17:00 pm", "line 7: invalid time"},
 		{"Mon 17:00", "03/04/2030 17:00", "line 7: invalid time"},
 		{"010", "", "line 9: the exercise needs a name"},
 		{"day 10", "day 0", `line 10: invalid time "day 0 12:00"; the day`},
 		{"90", "1.5", "line 10: examMinutes"},
+		{
+			sample, "weeks: [&w {title: A, exercises: [" + strings.Repeat("1,", 9000) + "]}" + strings.Repeat(",*w", 9000) + "]",
+			"line 1: the schedule is too long",
+		},
 		{sample, "# nothing", "the file is empty"},
 		{sample, "weeks: []", "line 1: the schedule has no weeks"},
 	} {
 		_, err := Parse("plan.yaml", []byte(strings.Replace(sample, c.from, c.to, 1)))
 		if !strings.HasPrefix(fmt.Sprint(err), "plan.yaml: "+c.want) {
-			t.Errorf("%q: got %v, want %s", c.to, err, c.want)
+			t.Errorf("%.80q: got %v, want %s", c.to, err, c.want)
 		}
 	}
 }
