@@ -92,8 +92,9 @@ func (a *assignment) fullMarks(grades []grade) float64 {
 type total struct {
 	lab.Score
 	hasEntry, stillOpen bool
-	counts              bool    // at least one assignment does for this student
-	excused             float64 // what the others are worth
+	counts              bool     // at least one assignment does for this student
+	excusedFrom         []string // the names of assignments
+	excused             float64  // what those are worth
 }
 
 // countsFor reports whether a grade belongs in a gradebook. An optional assignment has only the points that students
@@ -105,9 +106,6 @@ func (a *assignment) countsFor(g *grade) bool {
 // add converts an override with another maximum to what the assignment is worth.
 func (t *total) add(g *grade, worth float64) {
 	t.counts = true
-	t.Student = g.person.Name
-	t.File = g.person.Name
-	t.Person = g.person
 	t.stillOpen = t.stillOpen || g.Phase != closed
 	if g.hasEntry() || g.Failure != "" {
 		t.hasEntry = true
@@ -131,21 +129,30 @@ func (b *gradebook) add(column lab.GradebookColumn, assignments ...*assignment) 
 			unknown = append(unknown, a.Name)
 		}
 		for i, g := range b.grades[a.ID] {
+			totals[i].Student, totals[i].File, totals[i].Person = g.person.Name, g.person.Name, g.person
 			if a.countsFor(&g) {
 				totals[i].add(&g, worth)
 				b.noteUnfinished(&g, a)
 			} else if g.Excused {
 				totals[i].excused += worth
-				b.noteExcused(&g, a, len(assignments))
+				totals[i].excusedFrom = append(totals[i].excusedFrom, a.grader.Name)
 			}
 		}
 	}
 	for _, t := range totals {
-		// A column has one maximum, so a smaller one is expressed by scaling the points.
-		if t.counts && t.excused > 0 && unknown == nil {
+		entered := t.hasEntry || t.counts && b.zeros && !t.stillOpen
+		effect := "that week's total has only its other assignments, and is not scaled up"
+		if !entered || t.Ungraded {
+			effect = "that cell is unchanged"
+		} else if t.excused > 0 && t.Points > 0 && unknown == nil {
+			// A column has one maximum, so a smaller one is expressed by scaling the points.
 			t.Points *= column.Maximum / (column.Maximum - t.excused)
+			effect = "that week's total is scaled up from its other assignments"
 		}
-		if t.hasEntry || t.counts && b.zeros && !t.stillOpen {
+		if t.excusedFrom != nil {
+			b.note("%s is excused from %s; %s.", t.Student, strings.Join(t.excusedFrom, " and "), effect)
+		}
+		if entered {
 			t.Absent = !t.hasEntry
 			column.Scores = append(column.Scores, t.Score)
 		}
@@ -170,14 +177,6 @@ func (b *gradebook) noteUnfinished(g *grade, a *assignment) {
 	} else if g.Extended && g.Phase != closed {
 		b.note("%s has an extension, and can still submit.", g.person.Name)
 	}
-}
-
-func (b *gradebook) noteExcused(g *grade, a *assignment, assignments int) {
-	effect := "that cell is unchanged"
-	if assignments > 1 {
-		effect = "that week's total is scaled up from its other assignments"
-	}
-	b.note("%s is excused from %s, so %s.", g.person.Name, a.grader.Name, effect)
 }
 
 func (b *gradebook) note(format string, args ...any) {

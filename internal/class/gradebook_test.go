@@ -67,6 +67,24 @@ func TestExcusalSetsAScoreAside(t *testing.T) {
 	c.exports("grades.csv", "Ada", map[string]string{"points": "20", "status": "submitted"})
 }
 
+func TestExcusedWeekIsReportedAsItIsFilled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	c := openQuietly(t, Config{}, "2030-03-19T00:00")
+	c.must(loadLine, "weeks: [{title: Pods, exercises: [1, 2, rollout]}]")
+	for _, name := range []string{"Ada", "Grace"} {
+		c.addStudent(name)
+	}
+	c.must("POST assignments/2/students/1/override", `{"points": 1, "maximum": 1}`)
+	c.must("POST assignments/3/students/1/override", `{"excused": true}`)
+	c.must("POST assignments/3/students/2/override", `{"excused": true}`)
+	const route, book, filled = "gradebook?by=week", "Name\nAda\nGrace\n", "Name,Week 1\nAda,%s\nGrace,\n"
+	c.expectFilled(route, book, fmt.Sprintf(filled, "1"), "Ada is excused from lesson-2; that week's total has only")
+
+	c.must("POST assignments/4/students/1/override", `{"points": 1, "maximum": 3}`)
+	c.expectFilled(route, book, fmt.Sprintf(filled, "2.5"), "Ada is excused from lesson-2; that week's total is scaled")
+	c.expectFilled(route, book, fmt.Sprintf(filled, "2.5"), "Grace is excused from lesson-2; that cell is unchanged")
+}
+
 func TestGradebookInventsNoScore(t *testing.T) {
 	t.Chdir(t.TempDir())
 	c := openQuietly(t, Config{}, "2030-04-01T00:00")
