@@ -3,6 +3,8 @@ package cli
 import (
 	"bytes"
 	"compress/gzip"
+	"database/sql"
+	"errors"
 	"io"
 	"os"
 	"strings"
@@ -41,6 +43,56 @@ func TestReleasedClassRemembersItsFlags(t *testing.T) {
 				t.Errorf("the memory limit is %d, and the port %d", o.Limits.Memory, o.port)
 			}
 		})
+	}
+}
+
+// c39096b stored only the name and the login of a student who joined through single sign-on.
+func TestReleasedClassWithSignOnNeedsADecision(t *testing.T) {
+	for decision, header := range map[string]string{signOn: "X-User", "--user-header=": ""} {
+		t.Run(decision, func(t *testing.T) {
+			useReleasedClass(t, "class-c39096b")
+			setAccounts(t, "login = 'ada' WHERE name = 'Ada'")
+			for _, undecided := range []string{"", "--max-students=9", "--trusted-proxy=127.0.0.1"} {
+				_, _, err := startClass(t, undecided, nil)
+				if err == nil || !strings.Contains(err.Error(), "or --user-header '' to run without it") {
+					t.Fatalf("with %q, the start returned %v", undecided, err)
+				}
+			}
+			for _, line := range []string{decision, ""} {
+				if o, log, err := startClass(t, line, nil); err != nil || o.UserHeader != header {
+					t.Errorf("after %q, the header is %q (%v):\n%s", decision, o.UserHeader, err, log)
+				}
+			}
+		})
+	}
+}
+
+func TestReleasedClassWithoutSignOnStarts(t *testing.T) {
+	for name, c := range map[string]struct{ file, accounts string }{
+		"no logins":               {"class-c39096b", "login = ''"},
+		"an assistant's login":    {"class-768a19b", "login = ''"},
+		"a roster with IDs":       {"class-c39096b", "login = name, number = id"},
+		"a roster with addresses": {"class-c39096b", "login = name, email = name || '@example.org'"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			useReleasedClass(t, c.file)
+			setAccounts(t, c.accounts)
+			if _, log, err := startClass(t, "", nil); err != nil || !strings.Contains(log, "did not store") {
+				t.Errorf("the start returned %v:\n%s", err, log)
+			}
+		})
+	}
+}
+
+func setAccounts(t *testing.T, assignments string) {
+	t.Helper()
+	db, err := sql.Open("sqlite", "class.db")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = db.ExecContext(t.Context(), "UPDATE student SET "+assignments)
+	if err := errors.Join(err, db.Close()); err != nil {
+		t.Fatal(err)
 	}
 }
 
