@@ -24,7 +24,9 @@ var _ netmodel.Runtime = (*Runtime)(nil)
 
 // AttachNetwork gives pods their Services, DNS and policies. It must be called before any pod starts.
 func (r *Runtime) AttachNetwork(host netmodel.Host) {
-	config := network.Config{Model: host.Model, API: r.config.API, Kubelet: r.kubeletListener, Hints: r.config.Hints}
+	config := network.Config{
+		Model: host.Model, Pods: r.ips, API: r.config.API, Kubelet: r.kubeletListener, Hints: r.config.Hints,
+	}
 	if r.config.Turn != nil {
 		config.Outside = r.queueCall
 	}

@@ -36,6 +36,7 @@ func newCluster(t testing.TB) *cluster {
 	c.kernel = kernel.New(kernel.Config{Now: c.now})
 	c.network = network.New(c.kernel, network.Config{
 		Model: func() *netmodel.Model { return c.model },
+		Pods:  netip.MustParsePrefix("10.244.0.0/16"),
 		API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			fmt.Fprint(w, r.URL.Path, " ", r.Header.Get("Authorization"))
 		}),

@@ -73,6 +73,17 @@ func TestNginxProxiesToServices(t *testing.T) {
 	}
 }
 
+func TestNginxFailsWhenItsBackendsAddressIsGone(t *testing.T) {
+	c, web, _ := newSite(t)
+	proxy := c.runNginx("proxy", `location /one { proxy_pass http://10.244.0.1/; }
+		location /two { proxy_pass http://two/; } } upstream two { server 10.244.0.1; server 10.244.0.2:9376;`)
+	proxy.check("curl -s localhost/one", 0, "*Welcome to nginx*")
+	c.kernel.Do(web.host.Close)
+	proxy.check("curl -si localhost/one", 0, "HTTP/1.1 502 Bad Gateway*")
+	proxy.checkLog("*connect() failed (113: No route to host) while connecting to upstream*")
+	proxy.check("curl -s localhost/two localhost/two", 0, "easteast")
+}
+
 func TestNginxResolvesHostsAtItsStart(t *testing.T) {
 	c := newCluster(t)
 	early := c.runNginx("early", "location / { proxy_pass http://backend:8080; }")

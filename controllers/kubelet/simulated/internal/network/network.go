@@ -32,6 +32,8 @@ var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 type Config struct {
 	// Model returns the current model. It is called inside the kernel, and only when there is traffic.
 	Model func() *netmodel.Model
+	// Pods is the range of pod addresses.
+	Pods netip.Prefix
 	// API serves the Service default/kubernetes. It is called outside the kernel, and must authenticate requests.
 	API http.Handler
 	// Kubelet returns the socket of a node's kubelet, or nil. It may be nil itself.

@@ -20,5 +20,8 @@ func (h *Host) Relay(r *Request, to netip.AddrPort) (*Conn, error) {
 	return conn, nil
 }
 
+// InPodRange reports whether only a pod could have an address.
+func (h *Host) InPodRange(addr netip.Addr) bool { return h.network.config.Pods.Contains(addr) }
+
 // Stream returns the body of a reply as the Stream of a Response. Closing it closes the connection.
 func (c *Conn) Stream(reply Reply) io.ReadCloser { return proxiedBody{reply.Body, c} }

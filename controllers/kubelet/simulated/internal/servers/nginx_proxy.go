@@ -3,6 +3,7 @@ package servers
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/netip"
@@ -33,20 +34,21 @@ func (r *nginxRequest) proxy() network.Response {
 	if r.unknown != "" {
 		return network.Response{}
 	}
+	host := network.HostOf(r.master.Process)
 	for _, addr := range r.upstreamAddresses() {
 		r.upstream.addr = addr
-		conn, err := network.HostOf(r.master.Process).Relay(r.Request, addr)
+		conn, err := host.Relay(r.Request, addr)
 		switch {
 		case err == nil:
 			return r.exchange(conn, call)
-		case errors.Is(err, network.ErrUnreachable):
-			return r.giveUp("nginx's connection to an address that is no pod or Service")
+		case errors.Is(err, network.ErrUnreachable) && !host.InPodRange(addr.Addr()):
+			return r.giveUp("nginx's connection to an address outside the cluster")
 		case errors.Is(err, kernel.ErrTimeout):
 			r.logError("upstream timed out (110: Connection timed out) while connecting to upstream")
 			r.upstream.status = http.StatusGatewayTimeout
 			r.upstream.delay += r.block.Duration("proxy_connect_timeout", time.Minute)
 		default:
-			r.logError("connect() failed (111: Connection refused) while connecting to upstream")
+			r.logError(fmt.Sprintf("connect() failed (%d: %v) while connecting to upstream", errno(err), err))
 			r.upstream.status = http.StatusBadGateway
 		}
 	}

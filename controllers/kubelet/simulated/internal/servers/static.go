@@ -124,6 +124,10 @@ func errno(err error) int {
 		return 98
 	case errors.Is(err, network.ErrNotAvailable):
 		return 99
+	case errors.Is(err, network.ErrRefused):
+		return 111
+	case errors.Is(err, network.ErrUnreachable):
+		return 113
 	}
 	return 13
 }
