@@ -53,7 +53,8 @@ func TestNginxReadsMountedConfigurations(t *testing.T) {
 		},
 		"template":              {mount: template, want: "own site /"},
 		"unprivileged template": {image: unprivileged, mount: template, want: "own site /"},
-		"template before 1.19":  {image: "nginx:1.18", mount: template, want: "refused"},
+		"template in 1.18":      {image: "nginx:1.18", mount: template, want: "own site /"},
+		"template before 1.18":  {image: "nginx:1.16", mount: template, want: "refused"},
 		"template without the entrypoint": {
 			mount: template, command: []string{"nginx", "-g", "daemon off;"}, want: "refused",
 		},

@@ -107,7 +107,7 @@ func node(names string, program kernel.Program) *definition {
 }
 
 func curl(names string, uid, gid int) *definition {
-	d := entrypoint(names, alpine, "/entrypoint.sh", servers.EntrypointOrOperands("curl"), "curl")
+	d := entrypoint(names, alpine, "/entrypoint.sh", servers.Entrypoint("curl"), "curl")
 	d.UID = uid
 	d.GID = gid
 	if uid != 0 {
@@ -132,7 +132,7 @@ func unprivilegedNginx(b *base) *definition {
 }
 
 func nginxImage(names string, b *base, server *servers.Nginx) *definition {
-	d := entrypoint(names, b, "/docker-entrypoint.sh", servers.NginxEntrypoint, "nginx", "-g", "daemon off;")
+	d := entrypoint(names, b, "/docker-entrypoint.sh", server.Entrypoint, "nginx", "-g", "daemon off;")
 	d.files = server.Files()
 	d.user = "nginx:x:101:101:nginx user:/nonexistent:/bin/false"
 	d.versionVariable = "NGINX_VERSION"
@@ -154,7 +154,7 @@ func apache(b *base) *definition {
 }
 
 func redisImage(b *base) *definition {
-	script := servers.EntrypointOrOperands("redis-server")
+	script := servers.Entrypoint("redis-server")
 	d := entrypoint("redis", b, "/usr/local/bin/docker-entrypoint.sh", script, "redis-server")
 	d.Dir = "/data"
 	d.user = "redis:x:999:999::/home/redis:/bin/sh"

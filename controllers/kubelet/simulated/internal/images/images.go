@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/coreutils"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
@@ -61,9 +60,6 @@ type definition struct {
 
 // programs maps the paths of executable files to their implementations.
 type programs = map[string]kernel.Program
-
-// buildTime is the modification time of all files.
-var buildTime = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // Lookup returns the image for a reference. The registry is ignored, so that mirrors work.
 // It is safe for concurrent use.
@@ -144,7 +140,7 @@ func (d *definition) build() {
 		d.Programs[path.Base(file)] = program
 	}
 	for i := range entries {
-		entries[i].ModTime = buildTime
+		entries[i].ModTime = vfs.BuildTime
 	}
 	d.Files = vfs.NewImage(entries...)
 }

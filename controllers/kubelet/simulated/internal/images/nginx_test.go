@@ -1,6 +1,7 @@
 package images_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"testing"
@@ -33,6 +34,32 @@ func TestNginxReloads(t *testing.T) {
 	web.check(withSite("expires 1h;")+"nginx -s reload", 126, `*directive "expires" in * is not simulated`+"\n")
 	web.exec("sh", "-c", "kill -HUP 1")
 	web.check("curl -s localhost:81", 0, "*simulated response*")
+}
+
+// The messages are those of nginx 1.22.
+func TestNginxIsSignaledThroughItsPIDFile(t *testing.T) {
+	newCluster(t).run("web", "nginx").check("nginx -t; cat /var/run/nginx.pid", 0, "*successful\n1\n")
+
+	web := newCluster(t).run("web", "nginx:alpine", "sleep", "1d")
+	web.check("nginx -s reload", 1, `*open() "/var/run/nginx.pid" failed (2: No such file or directory)`+"\n")
+	web.check("nginx -t; nginx -s reload", 1, `*invalid PID number "" in "/var/run/nginx.pid"`+"\n")
+	web.check("echo 999 >/run/nginx.pid; nginx -s reload", 1, "*kill(999, 1) failed (3: No such process)\n")
+	const namesMaster = "test $(cat %s) = $(pgrep -f '^nginx: master')"
+	web.check("nginx; ! nginx && "+fmt.Sprintf(namesMaster, "/run/nginx.pid"), 0, "*Address already in use*")
+	web.check("sed -i s,/var/run/,/tmp/, /etc/nginx/nginx.conf; kill -HUP $(cat /run/nginx.pid); sleep 1; "+
+		"test ! -e /run/nginx.pid && "+fmt.Sprintf(namesMaster, "/tmp/nginx.pid"), 0, "")
+	web.check("nginx -s quit; sleep 1; pidof nginx || ls /tmp/nginx.pid", 1, "*No such file*")
+}
+
+// The official entrypoint ends with exec "$@". The statuses are those of dash and BusyBox.
+func TestNginxEntrypointAddsNoProgram(t *testing.T) {
+	for image, want := range map[string]int{"nginx": 127, "nginx:alpine": 2, "nginxinc/nginx-unprivileged": 127} {
+		web := newCluster(t).run("web", image, "-g", "daemon off;")
+		web.checkLog("docker-entrypoint.sh: *-g*")
+		if exit, _ := web.Main().Result(); exit.Code != want {
+			t.Errorf("%s ended with %+v, want status %d", image, exit, want)
+		}
+	}
 }
 
 func TestNginxSharesOnlyAnEqualConfiguration(t *testing.T) {

@@ -15,6 +15,7 @@ const (
 	SIGINT   Signal = 2
 	SIGQUIT  Signal = 3
 	SIGKILL  Signal = 9
+	SIGUSR1  Signal = 10
 	SIGPIPE  Signal = 13
 	SIGTERM  Signal = 15
 	SIGCHLD  Signal = 17

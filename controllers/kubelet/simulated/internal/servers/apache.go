@@ -20,6 +20,7 @@ const (
 	apacheUser       = 33
 	apacheRoot       = "/usr/local/apache2/htdocs"
 	apacheLogs       = "/usr/local/apache2/logs"
+	apachePIDFile    = apacheLogs + "/httpd.pid"
 	apacheConfigFile = "/usr/local/apache2/conf/httpd.conf"
 	apacheConfig     = "# Only this configuration is simulated.\nListen 80\nDocumentRoot \"" + apacheRoot + "\"\n"
 	apachePage       = "<html><head>\n<title>%s</title>\n</head><body>\n<h1>%s</h1>\n%s</body></html>\n"
@@ -43,16 +44,23 @@ func ApacheForeground(p *kernel.Process) int {
 func Apache(p *kernel.Process) int {
 	o := options.Parse(p, p.Args[1:], "v D=")
 	requireNoArguments(p, o.Operands)
-	switch {
-	case o.Has("v"):
+	if o.Has("v") {
 		p.Printf("Server version: %s\n", apacheVersion(p))
 		return 0
-	case !hasContent(p.FS(), apacheConfigFile, apacheConfig):
-		return p.NotSimulated("httpd with a custom configuration")
-	case !slices.Contains(o.All("D"), "FOREGROUND"):
+	}
+	readApacheConfig(p)
+	if !slices.Contains(o.All("D"), "FOREGROUND") {
 		return daemonize(p, serveApache)
 	}
 	return serveApache(p)
+}
+
+// readApacheConfig abandons p's command unless the configuration is the image's.
+func readApacheConfig(p *kernel.Process) int {
+	if !isUnedited(p.FS(), apacheConfigFile, apacheConfig) {
+		p.NotSimulated("httpd with a custom configuration")
+	}
+	return 0
 }
 
 func apacheVersion(p *kernel.Process) string {
@@ -61,18 +69,20 @@ func apacheVersion(p *kernel.Process) string {
 
 func serveApache(p *kernel.Process) int {
 	requireWorkerSwitch(p)
-	if err := p.FS().Access(apacheLogs, vfs.MayWrite); err != nil {
-		return p.Errorf("(%d)%v: AH00099: could not create %s/httpd.pid", errno(err), err, apacheLogs)
-	}
 	l := &network.Listener{Addr: network.AnyAddr(80)}
 	handler := func(r *network.Request) network.Response { return handleApache(p, r) }
 	if err := listenHTTP(p, l, &network.Server{Handler: handler, Log: p.Stdout()}); err != nil {
 		return p.Errorf("(98)%v: AH00072: make_sock: could not bind to address %s", err, l.Addr)
 	}
+	if err := writePIDFile(p, apachePIDFile); err != nil {
+		return p.Errorf("(%d)%v: AH00099: could not create %s", errno(err), err, apachePIDFile)
+	}
 	fmt.Fprintf(p.Stderr(), "[%s] [mpm_event:notice] [pid %d] AH00489: %s configured -- resuming normal operations\n",
 		p.Now().UTC().Format("Mon Jan 02 15:04:05.000000 2006"), p.PID, apacheVersion(p))
-	p.Handle(kernel.SIGWINCH, func() { p.Exit(0) })
-	return runUntilSignal(p, 0)
+	for _, restart := range []kernel.Signal{kernel.SIGHUP, kernel.SIGUSR1} {
+		p.Handle(restart, func() { p.Fork(readApacheConfig) })
+	}
+	return runWithPIDFile(p, kernel.SIGWINCH, func() string { return apachePIDFile })
 }
 
 func handleApache(p *kernel.Process, r *network.Request) network.Response {

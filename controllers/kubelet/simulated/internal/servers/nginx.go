@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -60,6 +61,9 @@ func (m *nginxMaster) test(p *kernel.Process, site *nginxSite, err error, printF
 		m.Process = p
 		err = m.prepare(p, site)
 	}
+	if err == nil {
+		err = testPIDFile(p, site.pidFile())
+	}
 	if err != nil {
 		p.Errorf("[emerg] %v", err)
 		return p.Errorf("configuration file %s test failed", m.file)
@@ -71,22 +75,40 @@ func (m *nginxMaster) test(p *kernel.Process, site *nginxSite, err error, printF
 	return 0
 }
 
+// testPIDFile leaves an empty file if there was none, as nginx -t does.
+func testPIDFile(p *kernel.Process, name string) error {
+	file, err := p.Open(name, vfs.Write|vfs.Create)
+	if err != nil {
+		return nginxFailure("open", name, err)
+	}
+	return file.Close()
+}
+
 var nginxSignals = map[string]kernel.Signal{"stop": kernel.SIGTERM, "quit": kernel.SIGQUIT, "reload": kernel.SIGHUP}
 
-// signalNginx is nginx -s. It finds the master by its title, because no PID file is written.
+// signalNginx is nginx -s.
 func signalNginx(p *kernel.Process, site *nginxSite, name string) int {
 	signal, ok := nginxSignals[name]
 	if !ok {
 		return p.NotSimulated("nginx -s %s", name)
 	}
+	logf(p, "[notice] %d#%[1]d: signal process started", p.PID)
+	data, err := p.ReadFile(site.pidFile())
+	if err != nil {
+		return p.Errorf("[error] %v", nginxFailure("open", site.pidFile(), err))
+	}
+	text := strings.TrimRight(string(data), "\r\n")
+	pid, err := strconv.Atoi(text)
+	if err != nil {
+		return p.Errorf("[error] invalid PID number %.40q in %q", text, site.pidFile())
+	}
 	for _, master := range p.Container.Processes() {
-		if master.Container == p.Container && master.Args[0] == nginxMasterTitle {
-			logf(p, "[notice] %d#%[1]d: signal process started", p.PID)
+		if master.PID == pid {
 			p.OnExit(func() { master.Signal(signal) }) // otherwise the container's end would kill this command
 			return 0
 		}
 	}
-	return p.Errorf("[error] %v", nginxFailure("open", site.pidFile(), vfs.ErrNotExist))
+	return p.Errorf("[alert] kill(%d, %d) failed (3: No such process)", pid, signal)
 }
 
 // readConfig abandons p's command if the configuration is not simulated.

@@ -88,7 +88,7 @@ func (n *Nginx) configFiles() (main, site string) {
 func (n *Nginx) hasDefaultConfig(files *vfs.FS) bool {
 	main, site := n.configFiles()
 	sites, _ := files.ReadDir(nginxSiteDir) // a missing directory has no entries
-	return len(sites) == 1 && hasContent(files, nginxConfigFile, main) && hasContent(files, nginxSiteFile, site)
+	return len(sites) == 1 && isUnedited(files, nginxConfigFile, main) && isUnedited(files, nginxSiteFile, site)
 }
 
 // Files returns the files that the image needs.
@@ -126,9 +126,17 @@ func (n *Nginx) Files() []vfs.Entry {
 		vfs.Entry{Path: nginxErrorLog, Mode: fs.ModeSymlink | 0o777, Data: []byte("/dev/stderr")})
 }
 
-// NginxEntrypoint is the entrypoint script of the official images. Before it runs nginx, it renders the templates.
-func NginxEntrypoint(p *kernel.Process) int {
-	if len(p.Args) == 1 || p.Args[1] == "nginx" || strings.HasPrefix(p.Args[1], "-") {
+// Entrypoint is the entrypoint script of the official images. It executes its arguments as they are, and renders the
+// templates first if they start with nginx.
+func (n *Nginx) Entrypoint(p *kernel.Process) int {
+	args := p.Args[1:]
+	switch {
+	case len(args) == 0:
+		return 0
+	case n.Alpine && len(args[0]) > 1 && args[0][0] == '-': // BusyBox's exec has options, unlike dash's
+		p.Errorf("exec: illegal option %s", args[0][:2])
+		return 2
+	case args[0] == "nginx":
 		if scripts, _ := p.FS().ReadDir("/docker-entrypoint.d"); len(scripts) > 0 {
 			return p.NotSimulated("nginx with scripts in /docker-entrypoint.d")
 		}
@@ -136,7 +144,7 @@ func NginxEntrypoint(p *kernel.Process) int {
 			return p.Errorf("%v", err)
 		}
 	}
-	return Entrypoint("nginx")(p)
+	return p.Exec(args)
 }
 
 func renderNginxTemplates(p *kernel.Process) error {
@@ -174,11 +182,11 @@ func renderNginxTemplates(p *kernel.Process) error {
 	return nil
 }
 
-// hasTemplates reports whether the image of a version renders templates, which 1.19 introduced.
+// hasTemplates reports whether the image of a version renders templates, which began with rebuilds of 1.18.
 func hasTemplates(version string) bool {
 	var major, minor int
 	_, err := fmt.Sscanf(version, "%d.%d", &major, &minor)
-	return err != nil || major > 1 || minor >= 19
+	return err != nil || major > 1 || minor >= 18
 }
 
 // renderNginxTemplate replaces only the variables that are set, so that nginx's own stay.

@@ -15,8 +15,6 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
-const nginxMasterTitle = "nginx: master process"
-
 // nginxMaster is a running nginx.
 type nginxMaster struct {
 	*kernel.Process
@@ -80,14 +78,13 @@ func (m *nginxMaster) serve(p *kernel.Process, site *nginxSite) int {
 	}
 	m.log("notice", nginxVersion(p))
 	m.log("notice", "start worker processes")
-	p.Args = append([]string{nginxMasterTitle}, p.Args...)
+	p.Args = append([]string{"nginx: master process"}, p.Args...)
 	m.replaceWorker()
 	p.OnExit(func() { m.worker.Exit(0) })
-	p.Handle(kernel.SIGQUIT, func() { p.Exit(0) })
 	p.Handle(kernel.SIGHUP, func() { // a handler must not block, as resolving a host may
 		p.Fork(m.reload).Args = []string{"nginx: reloading"}
 	})
-	return runUntilSignal(p, 0)
+	return runWithPIDFile(p, kernel.SIGQUIT, func() string { return m.site.pidFile() })
 }
 
 // reload switches to the current files. After an error, the earlier configuration stays in use.
@@ -121,6 +118,9 @@ func (m *nginxMaster) apply(p *kernel.Process, site *nginxSite) error {
 		}
 	}
 	if err == nil {
+		err = m.movePIDFile(site.pidFile())
+	}
+	if err == nil {
 		m.site = site
 		network.HostOf(p).Changed()
 	}
@@ -128,6 +128,20 @@ func (m *nginxMaster) apply(p *kernel.Process, site *nginxSite) error {
 		m.closeUnusedListeners()
 	}
 	return err
+}
+
+// movePIDFile writes the PID file at the start, and when a reload changes its name.
+func (m *nginxMaster) movePIDFile(name string) error {
+	if m.site != nil && m.site.pidFile() == name {
+		return nil
+	}
+	if err := writePIDFile(m.Process, name); err != nil {
+		return nginxFailure("open", name, err)
+	}
+	if m.site != nil {
+		_ = m.FS().Remove(m.site.pidFile()) // nginx continues anyway
+	}
+	return nil
 }
 
 func (m *nginxMaster) listen(addr netip.AddrPort) error {
@@ -153,7 +167,7 @@ func (m *nginxMaster) closeUnusedListeners() {
 	})
 }
 
-// prepare opens the logs, and checks that nginx could create its other files.
+// prepare opens the logs, and checks that nginx could create its temporary directories.
 func (m *nginxMaster) prepare(p *kernel.Process, site *nginxSite) error {
 	files := p.FS()
 	for _, dir := range site.tempDirs() {
@@ -167,9 +181,6 @@ func (m *nginxMaster) prepare(p *kernel.Process, site *nginxSite) error {
 		if owner := site.workerUser(); files.User.UID == 0 && info.UID != owner && !files.User.Can(vfs.CapChown) {
 			return fmt.Errorf("chown(%q, %d) failed (1: %w)", dir, owner, vfs.ErrNotPermitted)
 		}
-	}
-	if err := files.Access(path.Dir(site.pidFile()), vfs.MayWrite); err != nil {
-		return nginxFailure("open", site.pidFile(), err)
 	}
 	for _, name := range site.logFiles() {
 		if err := m.openLog(p, name); err != nil {

@@ -67,6 +67,21 @@ func runUntilSignal(p *kernel.Process, status int) int {
 	return p.Linger(kernel.Forever)
 }
 
+func writePIDFile(p *kernel.Process, name string) error {
+	return p.FS().WriteFile(name, fmt.Appendln(nil, p.PID), 0o644)
+}
+
+// runWithPIDFile is runUntilSignal for a server that removes its PID file when it stops.
+func runWithPIDFile(p *kernel.Process, graceful kernel.Signal, pidFile func() string) int {
+	for _, signal := range []kernel.Signal{kernel.SIGTERM, kernel.SIGINT, graceful} {
+		p.Handle(signal, func() {
+			_ = p.FS().Remove(pidFile()) // the server stops anyway
+			p.Exit(0)
+		})
+	}
+	return p.Linger(kernel.Forever)
+}
+
 // goSignalStatus is the exit status of a Go program that receives an unhandled signal as process 1.
 const goSignalStatus = 2
 
@@ -157,26 +172,16 @@ func guessResponse(p *kernel.Process, r *network.Request, what string) network.R
 // Pause waits for a signal.
 func Pause(p *kernel.Process) int { return runUntilSignal(p, 0) }
 
-// Entrypoint returns an image's entrypoint script, which runs its arguments. If they start with an option, they are
-// passed to the image's main program.
+// Entrypoint returns an image's entrypoint script, which runs its arguments. If they do not start with a program, they
+// are passed to the image's main program.
 func Entrypoint(main string) kernel.Program {
 	return func(p *kernel.Process) int {
 		args := p.Args[1:]
-		if len(args) == 0 || strings.HasPrefix(args[0], "-") {
-			args = append([]string{main}, args...)
-		}
-		return p.Exec(args)
-	}
-}
-
-// EntrypointOrOperands is Entrypoint for a script that also passes on arguments that do not name a program.
-func EntrypointOrOperands(main string) kernel.Program {
-	return func(p *kernel.Process) int {
-		if len(p.Args) > 1 {
-			if _, err := p.Lookup(p.Args[1]); err != nil {
-				return p.Exec(append([]string{main}, p.Args[1:]...))
+		if len(args) > 0 {
+			if _, err := p.Lookup(args[0]); err == nil {
+				return p.Exec(args)
 			}
 		}
-		return Entrypoint(main)(p)
+		return p.Exec(append([]string{main}, args...))
 	}
 }

@@ -102,9 +102,12 @@ func asWorker(files *vfs.FS, id int) *vfs.FS {
 	return files.As(vfs.User{UID: id, GID: id})
 }
 
-func hasContent(files *vfs.FS, name, content string) bool {
+// isUnedited reports whether nothing has written or replaced a file of the image. The content alone cannot tell,
+// because it is an excerpt: an edit of the real file may find nothing to change here.
+func isUnedited(files *vfs.FS, name, content string) bool {
+	info, statErr := files.Stat(name)
 	data, err := files.ReadFile(name)
-	return err == nil && string(data) == content
+	return statErr == nil && err == nil && info.ModTime().Equal(vfs.BuildTime) && string(data) == content
 }
 
 // errno returns the number of a file or socket error, which nginx and Apache print.

@@ -47,6 +47,9 @@ func (e Error) Is(target error) bool {
 	return false
 }
 
+// BuildTime is the modification time of the files in a container image.
+var BuildTime = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
+
 // Entry describes one file of a volume.
 type Entry struct {
 	Path     string      // relative to the volume; a leading slash is ignored, and "" or "." is the root
