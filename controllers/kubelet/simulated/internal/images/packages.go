@@ -51,7 +51,7 @@ var otherPrograms = map[string]string{
 	"grep":         "egrep fgrep rgrep",
 	"iproute2": "ctstat lnstat nstat rdma routel rtstat ss sbin/arpd sbin/bridge sbin/dcb sbin/devlink sbin/genl " +
 		"sbin/ip sbin/rtacct sbin/rtmon sbin/tc sbin/tipc sbin/vdpa",
-	"iputils":      "arping clockdiff ping6 tracepath",
+	"iputils":      "ping6 sbin/arping sbin/clockdiff sbin/tracepath sbin/tracepath6",
 	"iputils-ping": "ping4 ping6",
 	"less":         "lessecho lessfile lesskey lesspipe",
 	"nano":         "rnano",
@@ -76,6 +76,10 @@ const (
 	procpsPrograms = "pidwait pmap pwdx skill slabtop snice tload w sbin/sysctl"
 	redisPrograms  = "redis-benchmark redis-check-aof redis-check-rdb"
 )
+
+// debianOnly are those of otherPrograms that Alpine does not build, or puts in another package.
+var debianOnly = strings.Fields(`bashbug nc.openbsd netcat openssl rbash rdma rgrep skill snice
+	sbin/arpd sbin/dcb sbin/devlink sbin/rmt-tar sbin/tarcat sbin/tipc sbin/vdpa`)
 
 // nodePackages are already installed in a node's shell.
 var nodePackages = strings.Fields("bash-completion gawk gettext gettext-base jq less nano openssh-client sudo vim")
@@ -185,6 +189,9 @@ func packageFiles(p *kernel.Process, own map[string]string, names []string) (fil
 // missingSecondaryFiles leaves out the files that exist, which may be the image's own version of a program.
 func missingSecondaryFiles(p *kernel.Process, name string) (files []packageFile) {
 	for entry := range strings.FieldsSeq(otherPrograms[name]) {
+		if p.Name() == "apk" && slices.Contains(debianOnly, entry) {
+			continue
+		}
 		program, forRoot := strings.CutPrefix(entry, "sbin/")
 		paths := []string{"/usr/bin/" + program} // which is also /sbin
 		if forRoot {

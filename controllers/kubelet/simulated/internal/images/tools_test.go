@@ -60,6 +60,30 @@ func TestInstalledProgramsAreNeverNotFound(t *testing.T) {
 	}
 }
 
+// The programs are taken from the APKBUILD files of Alpine's packages.
+func TestAlpinesPackagesHaveTheirOwnPrograms(t *testing.T) {
+	for name, want := range map[string]struct{ installed, absent string }{
+		"bash":            {"", "bashbug"},
+		"ca-certificates": {"c_rehash update-ca-certificates", "openssl"},
+		"grep":            {"", "rgrep"},
+		"iproute2":        {"ss /sbin/tc", "dcb devlink rdma tipc vdpa"},
+		"iputils":         {"/usr/sbin/arping /usr/sbin/tracepath", ""},
+		"netcat-openbsd":  {"", "nc.openbsd netcat"},
+		"tar":             {"", "tarcat"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			box := newCluster(t).run("box", "alpine", "sleep", "1d")
+			box.check("apk add "+name, 0, "*nothing was downloaded\n")
+			for program := range strings.FieldsSeq(want.installed) {
+				box.check(program, 126, "*is not simulated\n")
+			}
+			for program := range strings.FieldsSeq(want.absent) {
+				box.check(program, 127, "*not found\n")
+			}
+		})
+	}
+}
+
 func TestDig(t *testing.T) {
 	c := newCluster(t)
 	const web = "web.default.svc.cluster.local"
