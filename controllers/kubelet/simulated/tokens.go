@@ -1,10 +1,12 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -37,7 +39,11 @@ func (p *pod) tokenEntries(volume *corev1.ProjectedVolumeSource) (entries []vfs.
 		t := &token{pod: p, source: s.ServiceAccountToken}
 		e := vfs.Entry{
 			Path: t.source.Path, Mode: fs.FileMode(ptr.Deref(volume.DefaultMode, 0o644)).Perm(),
-			UID: int(ptr.Deref(p.security().RunAsUser, 0)), ModTime: p.created, Lazy: t.read,
+			ModTime: p.created, Lazy: t.read,
+		}
+		if user := p.commonUser(); user != nil {
+			e.UID = int(*user)
+			e.Mode = 0o600
 		}
 		if group := p.security().FSGroup; group != nil {
 			e.GID = int(*group)
@@ -46,6 +52,18 @@ func (p *pod) tokenEntries(volume *corev1.ProjectedVolumeSource) (entries []vfs.
 		entries = append(entries, e)
 	}
 	return entries
+}
+
+// commonUser returns the runAsUser of all containers, or nil if they differ.
+func (p *pod) commonUser() (common *int64) {
+	for _, c := range slices.Concat(p.spec.Spec.InitContainers, p.spec.Spec.Containers) {
+		user := cmp.Or(ptr.Deref(c.SecurityContext, corev1.SecurityContext{}).RunAsUser, p.security().RunAsUser)
+		if user == nil || common != nil && *common != *user {
+			return nil
+		}
+		common = user
+	}
+	return common
 }
 
 func (t *token) read() ([]byte, error) {

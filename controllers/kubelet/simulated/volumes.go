@@ -73,8 +73,10 @@ func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
 	switch {
 	case m.Persistent != "":
 		mount.Volume = r.storedVolume(m.Persistent)
-		if !m.ReadOnly {
-			p.applyFSGroup(mount.Volume)
+		if r.reports.resuming && !m.ReadOnly { // the volume may not have been saved yet
+			p.applyFSGroup(mount.Volume, corev1.FSGroupChangeOnRootMismatch)
+		} else if !m.ReadOnly && c.isFirstToWrite(m.Volume) {
+			p.applyFSGroup(mount.Volume, ptr.Deref(p.security().FSGroupChangePolicy, corev1.FSGroupChangeAlways))
 		}
 	case m.HostPath != "":
 		if node := p.machine(); node != nil {
@@ -92,6 +94,15 @@ func (c *container) mountVolume(m kubelet.Mount) vfs.Mount {
 		mount.Type = "tmpfs"
 	}
 	return mount
+}
+
+// isFirstToWrite reports whether no earlier container of the pod could write to a volume. fsGroup applies once per pod,
+// so that the modes that an init container sets are kept.
+func (c *container) isFirstToWrite(volume string) bool {
+	writes := func(m corev1.VolumeMount) bool { return m.Name == volume && !m.ReadOnly }
+	return !slices.ContainsFunc(c.pod.containers, func(other *container) bool {
+		return other != c && slices.ContainsFunc(other.spec().VolumeMounts, writes)
+	})
 }
 
 // knowsFileType reports whether the source of a mount is a directory here only if it would be one on a real node. The
@@ -133,12 +144,16 @@ func (p *pod) localVolume(m kubelet.Mount) *vfs.Volume {
 func (p *pod) newEmptyDir(m kubelet.Mount) *vfs.Volume {
 	k := p.runtime.kernel
 	limit := k.Limits().Files
-	if e := m.EmptyDir; e != nil && e.Medium == corev1.StorageMediumMemory && e.SizeLimit != nil && !e.SizeLimit.IsZero() {
-		limit = min(limit, e.SizeLimit.Value())
+	root := vfs.Entry{Mode: fs.ModeDir | 0o777, ModTime: k.Now()}
+	if e := m.EmptyDir; e != nil && e.Medium == corev1.StorageMediumMemory {
+		root.Mode |= fs.ModeSticky // the default of tmpfs
+		if e.SizeLimit != nil && !e.SizeLimit.IsZero() {
+			limit = min(limit, e.SizeLimit.Value())
+		}
 	}
 	v := vfs.NewVolume(limit, k.FileQuota())
-	v.Put(vfs.Entry{Mode: fs.ModeDir | 0o777, ModTime: k.Now()})
-	p.applyFSGroup(v)
+	v.Put(root)
+	p.applyFSGroup(v, corev1.FSGroupChangeAlways)
 	if stored := p.runtime.storage.volumes[p.emptyDirHandle(m.Volume)]; stored != nil {
 		v.Put(stored.Entries()...)
 	}
@@ -146,20 +161,22 @@ func (p *pod) newEmptyDir(m kubelet.Mount) *vfs.Volume {
 	return v
 }
 
-// applyFSGroup gives a volume to the pod's fsGroup, unless its root already belongs to that.
-func (p *pod) applyFSGroup(v *vfs.Volume) {
+// applyFSGroup gives a volume to the pod's fsGroup.
+func (p *pod) applyFSGroup(v *vfs.Volume, policy corev1.PodFSGroupChangePolicy) {
+	const directoryBits = fs.ModeSetgid | 0o770
 	group := p.security().FSGroup
 	if group == nil {
 		return
 	}
 	for i, e := range v.Entries() {
-		if i == 0 && e.GID == int(*group) && e.Mode&fs.ModeSetgid != 0 {
+		matches := e.GID == int(*group) && e.Mode&directoryBits == directoryBits
+		if i == 0 && matches && policy == corev1.FSGroupChangeOnRootMismatch {
 			return
 		}
 		e.GID = int(*group)
 		e.Mode = e.Mode | 0o660
 		if e.Mode.IsDir() {
-			e.Mode |= fs.ModeSetgid | 0o110
+			e.Mode |= directoryBits
 		}
 		v.Put(e)
 	}
@@ -198,15 +215,19 @@ func (p *pod) projectedEntries(volume string, files []kubelet.File, now time.Tim
 	if podsupport.FilesInMemory(source) {
 		root.Mode |= fs.ModeSticky
 	}
-	entries := []vfs.Entry{root}
+	var leaves []vfs.Entry
 	for _, f := range files {
-		for dir := path.Dir(path.Join("/", f.Path)); dir != "/"; dir = path.Dir(dir) {
-			entries = append(entries, p.projectedDirectory(dir[1:], now))
-		}
-		entries = append(entries,
+		leaves = append(leaves,
 			vfs.Entry{Path: f.Path, Mode: fs.FileMode(f.Mode).Perm(), GID: int(f.Group), ModTime: now, Data: f.Data})
 	}
-	return append(entries, p.tokenEntries(source.Projected)...)
+	entries := []vfs.Entry{root}
+	for _, leaf := range append(leaves, p.tokenEntries(source.Projected)...) {
+		for dir := path.Dir(path.Join("/", leaf.Path)); dir != "/"; dir = path.Dir(dir) {
+			entries = append(entries, p.projectedDirectory(dir[1:], now))
+		}
+		entries = append(entries, leaf)
+	}
+	return entries
 }
 
 func (p *pod) projectedDirectory(name string, now time.Time) vfs.Entry {
