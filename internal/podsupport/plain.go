@@ -8,7 +8,7 @@ var applied = fields{
 	"PodSpec": "volumes initContainers containers ephemeralContainers restartPolicy terminationGracePeriodSeconds " +
 		"activeDeadlineSeconds dnsPolicy dnsConfig serviceAccountName nodeName shareProcessNamespace securityContext " +
 		"hostname subdomain setHostnameAsFQDN hostnameOverride hostAliases readinessGates enableServiceLinks",
-	"PodSecurityContext": "runAsUser runAsGroup runAsNonRoot supplementalGroups fsGroup",
+	"PodSecurityContext": "runAsUser runAsGroup runAsNonRoot supplementalGroups fsGroup fsGroupChangePolicy",
 	"PodDNSConfig":       "nameservers searches options",
 	"PodDNSConfigOption": "name value",
 	"PodReadinessGate":   "conditionType",

@@ -49,10 +49,6 @@ func needsAnotherRuntime(p pod) bool {
 
 func setsSELinuxChangePolicy(p pod) bool { return podContext(p.PodSpec).SELinuxChangePolicy != nil }
 
-func alwaysAppliesFSGroup(p pod) bool {
-	return ptr.Deref(podContext(p.PodSpec).FSGroupChangePolicy, "") == corev1.FSGroupChangeAlways
-}
-
 func mountsHugePages(p pod) bool {
 	return slices.ContainsFunc(p.Volumes, func(v corev1.Volume) bool {
 		return v.EmptyDir != nil && strings.HasPrefix(string(v.EmptyDir.Medium), string(corev1.StorageMediumHugePages))

@@ -177,14 +177,6 @@ var table = []row{
 		}),
 	},
 	{
-		fields{"PodSecurityContext": "fsGroupChangePolicy"},
-		support{},
-		except(rule{
-			when: "`Always`", pod: alwaysAppliesFSGroup,
-			message: "fsGroupChangePolicy Always is not simulated: it acts like OnRootMismatch",
-		}),
-	},
-	{
 		fields{"PodSecurityContext": "sysctls", "Sysctl": "name value"},
 		noted("All namespaced sysctls are allowed, including those that a kubelet calls unsafe."),
 		except(rule{pod: setsSysctls, message: "Kernel parameters are not simulated: sysctls have no effect"}),

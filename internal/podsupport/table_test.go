@@ -165,7 +165,6 @@ var ruleCases = []struct{ pod, container, want string }{
 	{`securityContext: {supplementalGroupsPolicy: Strict}`, `securityContext: {runAsGroup: 1}`, "- - -"},
 	{`securityContext: {supplementalGroupsPolicy: Merge}`, ``, "- - Warned"},
 	{`securityContext: {supplementalGroupsPolicy: Merge, runAsGroup: 1}`, ``, "Warned Warned Warned"},
-	{`securityContext: {fsGroupChangePolicy: Always}`, ``, "- - Warned"},
 	{`securityContext: {sysctls: [{name: kernel.shm_rmid_forced}]}`, ``, "- - Warned"},
 
 	{``, `resources: {limits: {memory: 1Gi, cpu: 1}}`, "- Warned,Warned -"},
