@@ -23,12 +23,17 @@ func MissingClass(ing *networkingv1.Ingress, classes []*networkingv1.IngressClas
 		name)
 }
 
+// controllerKey matches the annotations of well-known Ingress controllers. Any other may belong to a tool such as Helm.
+var controllerKey = regexp.MustCompile(`(^|\.)(ingress\.(kubernetes|gcp\.kubernetes|cilium)\.io|nginx\.(org|com)|` +
+	`konghq\.com|haproxy\.(org|com)|haproxy-ingress\.github\.io|projectcontour\.io|apisix\.apache\.org|` +
+	`networking\.gke\.io|router\.openshift\.io)/|^kubernetes\.io/ingress\.`)
+
 // IgnoredAnnotations lists the annotations for other controllers that have no effect on a served Ingress.
 func IgnoredAnnotations(ing *networkingv1.Ingress) string {
 	applied := nginxPatterns(ing) != nil
 	return strings.Join(slices.DeleteFunc(slices.Sorted(maps.Keys(ing.Annotations)), func(key string) bool {
-		hasEffect := applied && (key == rewriteTarget || key == useRegex)
-		return hasEffect || !strings.Contains(key, "ingress.kubernetes.io/")
+		hasEffect := key == "kubernetes.io/ingress.class" || applied && (key == rewriteTarget || key == useRegex)
+		return hasEffect || !controllerKey.MatchString(key)
 	}), ", ")
 }
 
