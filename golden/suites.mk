@@ -194,7 +194,7 @@ linear: ## Check linearizability under faults for 30 minutes; KUBEROW_SEED repea
 	KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
 
 FUZZTIME ?= 10s
-FUZZED ?= api api/auth api/wire controllers/kubelet/simulated/internal/images controllers/kubelet/simulated/internal/shell internal/importer internal/importer/dump internal/scenario/markup internal/syllabus raftlog sqlstore walkthrough/lab walkthrough/wire walkthrough/wire/internal/recording
+FUZZED ?= api api/auth api/wire controllers/kubelet/simulated/internal/images controllers/kubelet/simulated/internal/nginxconf controllers/kubelet/simulated/internal/shell internal/importer internal/importer/dump internal/scenario/markup internal/syllabus raftlog sqlstore walkthrough/lab walkthrough/wire walkthrough/wire/internal/recording
 fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 	@set -e; mkdir -p bin/fuzz; for pkg in $(FUZZED); do \
 		binary=$(CURDIR)/bin/fuzz/$$(echo $$pkg | tr / -).test; go test -c -fuzz Fuzz -o $$binary ./$$pkg; \
