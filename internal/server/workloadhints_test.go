@@ -12,11 +12,15 @@ const defaultNamespace = "/api/v1/namespaces/default/"
 
 // startForHints returns a cluster that settles after each request.
 func startForHints(t *testing.T, interactive bool) rawAPI {
+	return rawAPIOf(t, startHintingCluster(t, interactive))
+}
+
+func startHintingCluster(t *testing.T, interactive bool) *Cluster {
 	config := testConfig(t.TempDir())
 	config.Controllers = []string{"*"}
 	config.Deterministic = "1"
 	config.Interactive = interactive
-	return rawAPIOf(t, mustStart(t, config))
+	return mustStart(t, config)
 }
 
 // hintsFor sends a request as a part of one kubectl command, and returns the warnings.
@@ -77,6 +81,72 @@ func TestWorkloadHintsAgreeWithEvents(t *testing.T) {
 	}
 }
 
+// Each container needs something that a trial lacks. The reference is again the events.
+func TestAWorkloadHintDoesNotGuessWhatTheClusterSupplies(t *testing.T) {
+	const (
+		site     = "image: nginx, volumeMounts: [{name: v, mountPath: /etc/nginx/conf.d/a.conf, subPath: %s}]"
+		template = "image: nginx, volumeMounts: [{name: v, mountPath: /etc/nginx/templates/a.conf.template, " +
+			"subPath: %s}]"
+		script = "image: shop, command: [sh, -c, '%s && sleep 999']"
+		secret = ", volumeMounts: [{name: s, mountPath: /s}]"
+		port   = "env: [{name: P, valueFrom: {secretKeyRef: {name: s, key: P}}}]"
+	)
+	api := startForHints(t, true)
+	api.create(defaultNamespace+"pods", "metadata: {name: api, labels: {a: a}}\n"+
+		"spec: {containers: [{name: c, image: httpd}]}")
+	api.create(defaultNamespace+"services", "metadata: {name: api}\nspec: {selector: {a: a}, ports: [{port: 80}]}")
+	api.create(defaultNamespace+"secrets", "metadata: {name: s}\nstringData: {P: '81', run: sleep 999}")
+	api.create(defaultNamespace+"configmaps", `metadata: {name: files}
+data:
+  proxy: "server { location / { proxy_pass http://api; } }"
+  weight: "upstream a { server api weight=9; }"
+  port: "server { listen ${P}; }"
+  link: "server { location / { proxy_pass http://${API_SERVICE_HOST}; } }"`)
+	for name, c := range map[string]struct{ container, sidecar, want string }{
+		"proxy":     {container: fmt.Sprintf(site, "proxy")},
+		"variable":  {container: fmt.Sprintf(template, "port") + ", " + port},
+		"env-from":  {container: fmt.Sprintf(template, "port") + ", envFrom: [{secretRef: {name: s}}]"},
+		"link":      {container: fmt.Sprintf(template, "link")},
+		"client":    {container: fmt.Sprintf(script, "wget -qO- api")},
+		"secret":    {container: fmt.Sprintf(script, "cat /s/P") + secret},
+		"token":     {container: fmt.Sprintf(script, "cat /var/run/secrets/kubernetes.io/serviceaccount/token")},
+		"expansion": {container: fmt.Sprintf(script, "echo $(A)") + ", env: [{name: A, value: a}]"},
+		"program":   {container: "image: shop, command: [/s/run]" + secret},
+		"database":  {container: "image: postgres"},
+		"failure":   {container: "image: shop, command: [sh, -c, 'exit 3']"},
+		"localhost": {container: fmt.Sprintf(script, "wget -qO- localhost || perl"), sidecar: "image: nginx"},
+		"probe": {
+			container: fmt.Sprintf(script, "true") + ", readinessProbe: {tcpSocket: {port: 80}}",
+			sidecar:   "image: nginx",
+		},
+
+		"weight": {container: fmt.Sprintf(site, "weight"), want: `the form of the nginx directive "server"`},
+		"image":  {container: "image: shop, args: [--port=$(P)], " + port + secret, want: "the image shop"},
+		"unused": {container: "image: debian, command: [sh, -c, perl], " + port + secret, want: "the program perl"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			api := rawAPI{t, api.Interface}
+			containers := "{name: c, " + c.container + "}"
+			if c.sidecar != "" {
+				containers = "{name: d, " + c.sidecar + "}, " + containers
+			}
+			request := api.Post().AbsPath("/apis/apps/v1/namespaces/default/replicasets")
+			hint := api.hintsFor(name, request.SetHeader("Content-Type", "application/yaml").Body(fmt.Appendf(nil, `
+metadata: {name: %s}
+spec: {selector: {matchLabels: {case: %[1]s}}, template: {metadata: {labels: {case: %[1]s}}, spec: {containers: [%s],
+  volumes: [{name: v, configMap: {name: files}}, {name: s, secret: {secretName: s, defaultMode: 0755}}]}}}`,
+				name, containers)))
+			started, assumed := api.outcomeOf("default", name)
+			if len(started) == 0 || assumed != (c.want != "") {
+				t.Fatalf("started: %v; has an event: %t", started, assumed)
+			}
+			if assumed != (hint != "") || !strings.Contains(hint, c.want) {
+				t.Errorf("got the hint %q, want %q", hint, c.want)
+			}
+		})
+	}
+}
+
 func TestAWorkloadHintSaysOnlyWhatApplies(t *testing.T) {
 	const (
 		probe   = "readinessProbe: {tcpSocket: {port: 80}}"
@@ -99,7 +169,7 @@ func TestAWorkloadHintSaysOnlyWhatApplies(t *testing.T) {
 		"job": {job: true, spec: "containers: [{name: c, image: debian, command: [perl]}]",
 			want: "the program perl in debian; it is assumed to exit with 0."},
 		"long": {spec: "containers: [{name: c, image: debian, command: [apt-get, purge, a, b, c, d, e, f, g, h]}]",
-			want: "a command in debian; it is assumed to listen on every port."},
+			want: "run apt-get purge a b c d e f g h in debian. To run it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := defaultNamespace + "pods"
@@ -163,7 +233,8 @@ func TestHintsAreOnlyForPeople(t *testing.T) {
 		none(api.hintsFor("1", api.podRequest("b", "image: cart")))
 		none(patch(`{"metadata": {"labels": {"a": "b"}}}`))
 		forPeople(patch(`{"spec": {"containers": [{"name": "c", "image": "shop:2"}]}}`), "shop:2")
-		forPeople(api.hintsFor("2", api.podRequest("c", "image: postgres, envFrom: [{secretRef: {name: s}}]")), "postgres")
+		forPeople(api.hintsFor("2", api.podRequest("c", "image: postgres, "+
+			"env: [{name: POSTGRES_PASSWORD, valueFrom: {secretKeyRef: {name: s, key: k}}}]")), "postgres")
 
 		none(list("/api/v1/pods"))
 		forPeople(list("/api/v1/namespaces/kube-system/services"), "built in")

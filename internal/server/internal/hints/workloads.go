@@ -72,26 +72,25 @@ func newAssumptions(a *admission.Attributes, pods *simulated.Runtime) []simulate
 	return after
 }
 
-// maxHintWords keeps a hint short enough to be read, although a tutorial may print it many times.
+// maxHintWords keeps a hint short enough to be read, although a tutorial may print it many times. A longer one omits
+// the assumed results, which the pod's event has too.
 const maxHintWords = 30
 
 func describeAssumption(workload runtime.Object, a simulated.Assumption, canSwitch bool) string {
-	remedy := "use Docker (kuberow docs docker)"
+	remedy := ". To run it, use Docker (kuberow docs docker)"
 	if canSwitch {
-		remedy = "restart with kuberow serve --container-runtime=docker"
+		remedy = ". To run it, restart with kuberow serve --container-runtime=docker"
 	}
-	describe := func(subject string) string {
-		return fmt.Sprintf("%ssimulated pods cannot run %s; it is assumed to %s. To run it, %s",
-			Prefix, subject, assumedResults(workload, a), remedy)
+	subject := "the image " + a.Image
+	if a.What != "" { // it may quote a script, with line breaks
+		subject = strings.Join(strings.Fields(a.What), " ") + " in " + a.Image
 	}
-	if a.What == "" {
-		return describe("the image " + a.Image)
+	reason := Prefix + "simulated pods cannot run " + subject
+	hint := reason + "; it is assumed to " + assumedResults(workload, a) + remedy
+	if a.What != "" && len(strings.Fields(hint)) > maxHintWords {
+		return reason + remedy
 	}
-	words := strings.Fields(describe(a.What + " in " + a.Image)) // it may quote a script, with line breaks
-	if len(words) > maxHintWords {
-		return describe("a command in " + a.Image)
-	}
-	return strings.Join(words, " ")
+	return hint
 }
 
 // assumedResults lists only what matters to this container.
