@@ -74,7 +74,7 @@ wrong:
     red: the container app is unchanged
 
 debrief: >
-  Containers in a pod always share ports, and share files only through a volume. The application stayed as it was, so
-  the same image can run with other helpers elsewhere.
+  Containers in a pod always share `localhost`, but share files only through a volume. You fitted the helpers to the
+  application, and its image never changed.
 
 can: You can fit an application into a cluster with helper containers, without changing its image.

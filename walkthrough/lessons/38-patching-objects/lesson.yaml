@@ -79,6 +79,7 @@ wrong:
       kubectl patch -n market service heron -p 'spec: {selector: {app: heron}}'
     red: the Service leads to the pod
 
-debrief: A selector is merged like any other map, so a patch keeps the keys that it does not mention.
+debrief: >
+  A patch keeps whatever it doesn't mention, even in a selector. To remove a key such as `tier`, set it to `null`.
 
 can: You can set or remove any field with one command.

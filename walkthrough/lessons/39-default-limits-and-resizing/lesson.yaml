@@ -60,6 +60,8 @@ wrong:
       kubectl set resources deployment web --limits=memory=128Mi
     red: two pods of web are Guaranteed, with 128Mi
 
-debrief: A LimitRange fills in whatever a template leaves out, so read the pod to learn what a container really has.
+debrief: >
+  A LimitRange fills in whatever a template leaves out, including the CPU values that decide a pod's class. To learn
+  what a container really has, read the pod.
 
 can: You can explain a pod's limits and class, and change a limit without a restart.

@@ -47,6 +47,8 @@ wrong:
   - type: kubectl debug heron --image=busybox --target=server -- ps
     red: the Service heron responds
 
-debrief: The objects say what a container would get if it started now. Only the process shows what it did get.
+debrief: >
+  Objects say what a container would get if it started now. Only the process shows what it did get: the ConfigMap says
+  8080, but `heron` started with 7070.
 
 can: You can examine a running container whose image has no tools.
