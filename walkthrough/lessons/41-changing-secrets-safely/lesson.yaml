@@ -57,7 +57,7 @@ wrong:
     red: the container has the new token, from a Secret
 
 debrief: >
-  A rotation is finished when the containers have the new value. Read a Deployment's strategy before you restart it,
-  because `Recreate` stops all of its pods first.
+  A rotation is finished only when the containers have the new value, and no Secret has the old one. Check the
+  strategy before a rollout: `Recreate` stops every pod first.
 
 can: You can replace a credential, and tell which containers have received it.

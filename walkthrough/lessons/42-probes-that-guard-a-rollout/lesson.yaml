@@ -75,6 +75,8 @@ wrong:
       kuberow clock +30s
     red: the readiness probe runs redis-cli ping
 
-debrief: A rolling update is only as careful as its probes, because readiness is all that it waits for.
+debrief: >
+  A rolling update is only as careful as its probes, because readiness is all that it waits for. Choose a probe that
+  the program can answer.
 
 can: You can probe a program that does not speak HTTP, and return to any earlier pod template.

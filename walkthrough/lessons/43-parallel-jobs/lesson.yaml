@@ -53,6 +53,8 @@ wrong:
       kuberow clock +2m
     red: three pods of the Job trial have succeeded
 
-debrief: A change to a CronJob affects only its future Jobs, so start one by hand to test it.
+debrief: >
+  A Job copies its CronJob's template once, so a change affects only future Jobs. Start one by hand to test it, rather
+  than wait a year.
 
 can: You can spread work over several pods, limit its time, and run a CronJob on demand.
