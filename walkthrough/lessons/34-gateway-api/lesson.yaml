@@ -90,8 +90,7 @@ wrong:
     red: the Gateway does not allow routes from labs
 
 debrief: >
-  Each reference across namespaces needs the consent of the side that it points to. Otherwise anyone who can create a
-  route could take over a host name, or publish another team's internal Service. The rule with the header comes second
-  and still wins, because the most specific match does.
+  A reference across namespaces needs consent from the side that it points to. The Gateway had to allow `shop`, and
+  `labs` had to offer its Service. Otherwise, anyone could publish another team's internal Service.
 
 can: You can publish Services through a Gateway, split traffic by weight, and diagnose a route from its status.

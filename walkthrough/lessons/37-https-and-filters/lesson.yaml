@@ -59,7 +59,7 @@ wrong:
     red: HTTPS serves the home page
 
 debrief: >
-  A redirect tells the client to send another request, so its rule needs no backend. A rewrite changes the request on
-  its way to the pod, and the client never learns of it.
+  A redirect tells the client to ask again elsewhere, so it needs no backend. A rewrite changes the request on its way
+  to the pod, and the client never knows.
 
 can: You can serve HTTPS at a Gateway, and redirect or rewrite requests with filters.

@@ -60,6 +60,8 @@ wrong:
       kubectl set selector service web version=trial
     red: trial-web has COLOR=red and SIZE=large
 
-debrief: This time the Service already selected one version, so the new pod got no traffic until you switched.
+debrief: >
+  A Service's selector is the switch between versions. This time it already named one, so the new pod got no traffic
+  until you chose.
 
 can: You can run two versions from one base, and move all traffic between them at once.

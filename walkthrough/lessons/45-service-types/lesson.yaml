@@ -42,6 +42,8 @@ wrong:
       kubectl create service externalname heron --external-name=heron.shop
     red: client reaches it as heron
 
-debrief: An alias lets you move a Service first, and update its clients later.
+debrief: >
+  A node port serves clients outside the cluster. Inside, an alias lets you move a Service first, and update its
+  clients later.
 
 can: You can choose a Service's type, and keep an old name working.

@@ -48,6 +48,8 @@ wrong:
       kubectl create ingress heron --class=kuberow --rule=heron.example/=heron:80
     red: the Ingress has the class kuberow, and routes every path
 
-debrief: A new `apiVersion` is only the first step. The API server's errors then name the fields that changed.
+debrief: >
+  A new `apiVersion` is only the first step, because fields change too. Apply the file, and let the API server's
+  errors name them.
 
 can: You can update a manifest for a removed API version, and give an Ingress a class and a certificate.

@@ -76,6 +76,8 @@ wrong:
       kubectl apply -f db-policy.yaml
     red: the block is allowed on TCP port 80 only
 
-debrief: Within a rule, the peer and the port must both match. Among rules, any one is enough.
+debrief: >
+  Within one rule, the peer and the port must both match. Among rules, any one is enough. So each peer with its own
+  ports needs its own rule.
 
 can: You can limit a pod to certain ports, inside and outside the cluster.
