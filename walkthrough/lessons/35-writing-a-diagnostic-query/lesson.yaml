@@ -1,4 +1,4 @@
-# The format is described in docs/lessons.md.
+# The format is described in docs/writing-lessons.md.
 version: 2
 podSimulation: full
 names:
@@ -87,7 +87,7 @@ wrong:
     red: the text of at_risk names no Deployment
 
 debrief: >
-  Most of your rule says what not to report: old ReplicaSets, copies in pods and optional references. The rules of
-  `kuberow diagnose` are written the same way. `kuberow sql ".schema config_problems"` prints some of them.
+  A good rule is as careful about what it leaves out: old ReplicaSets, copies in pods and optional references. To see
+  rules of `kuberow diagnose`, run `kuberow sql ".schema config_problems"`.
 
 can: You can turn a troubleshooting step into a query that checks every workload.

@@ -54,6 +54,8 @@ wrong:
       kubectl delete clusterrolebinding viewers
     red: olga can list pods
 
-debrief: Searching the bindings for an account's name misses its groups. `kubectl auth can-i` includes them.
+debrief: >
+  An account also gets whatever its groups are granted. Searching the bindings for `heron` would have missed
+  `viewers`, but `kubectl auth can-i` includes groups.
 
 can: You can turn a request into the narrowest rule that allows it, and extend an aggregated role.

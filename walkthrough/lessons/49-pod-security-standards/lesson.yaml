@@ -62,6 +62,8 @@ wrong:
       kubectl apply -f heron.yaml
     red: heron runs under the restricted standard
 
-debrief: Admission reads only the spec. The kubelet finds out later whether the image would run as root.
+debrief: >
+  A pod passes two checks. Admission reads its spec, and the kubelet later refuses an image that would run as root.
+  That is why busybox needs `runAsUser`.
 
 can: You can make a pod meet the restricted standard, and decide which credentials it gets.
