@@ -90,7 +90,7 @@ wrong:
     red: node-2 is drained and cordoned
 
 debrief: >
-  The API showed only that a node was silent; the cause was in its journal. And a drain needs room elsewhere: without
-  it, the budget makes the drain wait instead of causing an outage.
+  A drain needs room elsewhere. With a budget, it waits for that room instead of causing an outage. And when a node is
+  NotReady, the cause is in its journal, not in the API.
 
 can: You can repair a node's kubelet, and drain a node without an outage.

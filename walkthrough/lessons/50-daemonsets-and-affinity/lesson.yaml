@@ -65,6 +65,8 @@ wrong:
       kubectl apply -f heron.yaml
     red: heron runs on node-2 and on the tainted node-3
 
-debrief: A reserved node needs both. The taint keeps other pods away, and affinity brings yours to it.
+debrief: >
+  A reserved node needs both tools. Its taint keeps other pods away. Your pods need a toleration to be allowed there,
+  and affinity to be sent there.
 
 can: You can run a pod on every node, on certain nodes, or apart from its replicas.

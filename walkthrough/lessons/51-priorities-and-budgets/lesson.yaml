@@ -69,6 +69,7 @@ wrong:
       kubectl rollout restart deployment heron
     red: a budget keeps one pod of heron available
 
-debrief: A budget only delays evictions. Staying available also takes a spare pod, and a node where it fits.
+debrief: >
+  A budget only delays evictions. To stay available, an application also needs a second pod, and a node where it fits.
 
 can: You can decide which pods give way, and move a single replica without an outage.

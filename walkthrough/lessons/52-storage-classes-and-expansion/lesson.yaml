@@ -47,7 +47,7 @@ wrong:
     red: keep is the only default class
 
 debrief: >
-  Allowing expansion also affects existing claims. A class's reclaim policy is different: each volume copies it once,
-  when it is created.
+  A class's `allowVolumeExpansion` applies to existing claims too. The default class matters only for new ones, so
+  `db-scratch` stays in `standard`.
 
 can: You can define a StorageClass, expand a claim, and give a pod a temporary one.

@@ -54,6 +54,8 @@ wrong:
       kubectl apply -f heron.yaml
     red: heron-0 has the orders on the original volume
 
-debrief: Retain, release, reserve, and only then claim. A database that starts too early gets an empty volume.
+debrief: >
+  The order matters: retain the volume, delete the old claim, reserve the volume, and only then create the new claim.
+  A database that starts too early gets an empty volume.
 
 can: You can move a volume to another claim without copying its data.
