@@ -1,4 +1,4 @@
-# The format is described in docs/lessons.md.
+# The format is described in docs/writing-lessons.md.
 version: 2
 podSimulation: full
 systemPods: true
@@ -57,8 +57,8 @@ wrong:
       kubectl run agent-node-2 --image=nginx --overrides='{"spec":{"nodeName":"node-2"}}'
     red: agent runs as a static pod on node-2
 
-debrief: >-
-  The Deployment had no events, because the component that would have written them was the broken one. When nothing
-  reacts, look at the pods in `kube-system`. When kubectl itself fails, look at them with `crictl`.
+debrief: >
+  To change a static pod, change its file. The controller manager's file had a typo, so nothing created pods. When
+  nothing reacts, look at the pods in `kube-system`, with `crictl` if kubectl fails.
 
 can: You can run a static pod, and find and repair a broken control plane component.

@@ -92,8 +92,8 @@ wrong:
       kubectl certificate deny ben-laptop
     red: auditors cannot list the pods in kube-system
 
-debrief: >-
-  The request that you denied also asked for the group `operators`, which is bound to `cluster-admin`. Anyone who can
-  approve requests can hand out almost any identity, so that permission is as powerful as the strongest binding.
+debrief: >
+  Approving a request grants every group that it names. The one that you denied also asked for `operators`, which is
+  bound to `cluster-admin`. You could not have taken that back.
 
 can: You can issue a certificate for a user, add it to a kubeconfig, and grant the user's group access.

@@ -76,7 +76,7 @@ wrong:
     red: /opt/before.db on the control plane node is a snapshot
 
 debrief: >
-  The newest backup is not always the right one, and a restore discards everything after it. To recover one object from
-  a busy cluster, restore the snapshot into a spare cluster and copy the object from there.
+  The newest backup is not always the right one: Wednesday's had already lost `heron`. A restore also discards
+  everything after it, which is why you saved a snapshot first.
 
 can: You can back up etcd and restore a cluster from a snapshot.

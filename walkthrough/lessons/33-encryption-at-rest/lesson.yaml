@@ -90,8 +90,8 @@ wrong:
       kuberow ssh control-plane sed -i /key1/d /etc/kubernetes/pki/encryption.yaml
     red: the old key is gone from encryption.yaml
 
-debrief: >-
-  The leaked key no longer opens any current row. It still opens the older revisions and backups, so keep it for as long
-  as you might restore one, and change the passwords that it protected.
+debrief: >
+  A rotation has a fixed order: add the new key, rewrite every Secret, and only then remove the old key. The leaked
+  key still opens older backups, so change the passwords too.
 
 can: You can enable encryption at rest, verify it in the stored data, and rotate its key.

@@ -61,6 +61,8 @@ wrong:
       kubectl patch lease cleaner -p 'spec: {holderIdentity: null}'
     red: the disk of heron is gone, and only its other finalizer remains
 
-debrief: Leases and finalizers are agreements among clients. The API server cannot tell whether the work was done.
+debrief: >
+  Leases and finalizers are only agreements among clients. The API server can't tell whether the cleanup was done, so
+  remove the finalizer last.
 
 can: You can take over a Lease, finish a stuck deletion, and give an object an owner.
