@@ -71,7 +71,7 @@ func TestProbesAreCheckedByWhatTheyDo(t *testing.T) {
 	typeLine(t, a, "kuberow clock +30s")
 	expect(t, a.checklist(), "done: the liveness probe")
 	expect(t, a.checklist(), "not yet: the readiness probe")
-	expect(t, a.checklist(), `["redis-cli ping"]`)
+	expect(t, a.checklist(), `the program "redis-cli ping" with no arguments`)
 }
 
 // The 768a19b binary wrote this submission, after it had accepted relabeled pods as a solution.

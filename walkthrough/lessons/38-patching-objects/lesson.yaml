@@ -44,14 +44,12 @@ checks:
         AND json_patch(labels, s.json -> '$.spec.selector') = labels
     run: kuberow trace -n market deploy/heron heron:80
     sees: |
-      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
-        coalesce(s.json -> '$.spec.selector', 'nothing'),
-        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
-        (SELECT coalesce(group_concat(pod, ', '), 'none')
-          FROM service_backends WHERE service = 'heron' AND ready))
-      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
-        WHERE key = '/registry/deployments/market/heron') AS d
-      WHERE s.key = '/registry/services/specs/market/heron'
+      SELECT printf('the Service selects %s, and new pods of heron get %s',
+        coalesce(group_concat(l.key || '=' || l.value, ',') FILTER (WHERE kind = 'Service'), 'nothing'),
+        coalesce(group_concat(l.key || '=' || l.value, ',') FILTER (WHERE kind = 'Deployment'), 'nothing'))
+      FROM all_objects AS o,
+        json_each(o.json, iif(kind = 'Service', '$.spec.selector', '$.spec.template.metadata.labels')) AS l
+      WHERE o.key IN ('/registry/services/specs/market/heron', '/registry/deployments/market/heron')
     hints:
       - Compare the Service's selector with the pod's labels.
       - A patch that leaves a key out keeps it. Which value removes it?

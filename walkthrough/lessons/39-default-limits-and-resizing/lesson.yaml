@@ -21,9 +21,10 @@ checks:
           SELECT json ->> '$.spec.limits[0].default.memory' FROM all_objects WHERE resource = 'limitranges'))
           IN ('128Mi', '134217728'))
     sees: |
-      SELECT group_concat(printf('%s has the limits %s%s', iif(kind = 'Pod', name, 'the template'),
-        coalesce(coalesce(json -> '$.spec.template', json) -> '$.spec.containers[0].resources.limits', '{}'),
-        ' and is ' || (json ->> '$.status.qosClass')), '; ')
+      SELECT replace(group_concat(DISTINCT printf('%s %s memory limit',
+        iif(kind = 'Pod', 'a ' || (json ->> '$.status.qosClass') || ' pod has', 'the template has'),
+        coalesce('a ' || (coalesce(json -> '$.spec.template', json) ->> '$.spec.containers[0].resources.limits.memory'),
+          'no'))), ',', '; ')
       FROM all_objects WHERE kind IN ('Pod', 'Deployment') AND name GLOB 'web*'
     hints:
       - Which request still differs from its limit in `kubectl describe pods -l app=web`?

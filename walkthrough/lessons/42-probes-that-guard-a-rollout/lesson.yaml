@@ -22,9 +22,11 @@ checks:
         AND json ->> '$.readinessProbe.exec.command[2]' NOT LIKE '%ping%'
         AND json ->> '$.readinessProbe.exec.command[2]' NOT GLOB '*$[0-9@*]*') IS NOT 1
     sees: |
-      SELECT coalesce('its command is ' || max(json ->> '$.readinessProbe.exec.command') || ', which a pod must pass',
-        'it runs no command')
-      FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
+      SELECT coalesce('it runs the program ' || max(iif(item.key = 0, '"' || item.value || '"', NULL)) || ' with '
+        || coalesce(group_concat('"' || item.value || '"', ', ') FILTER (WHERE item.key > 0), 'no arguments')
+        || ', which a pod must pass', 'it runs no command')
+      FROM container_specs AS c, json_each(c.json, '$.readinessProbe.exec.command') AS item
+      WHERE kind = 'Deployment' AND name = 'heron'
     hints:
       - A probe has exactly one method, so replace `httpGet` with `exec`.
       - No shell splits a probe's command, so each word is an item of the list. `kuberow clock +30s` skips the wait.
@@ -36,9 +38,8 @@ checks:
           SELECT 6379 UNION SELECT port_name FROM container_ports AS p
           WHERE p.key = container_specs.key AND p.container = container_specs.container AND port = 6379)
     sees: |
-      SELECT 'its tcpSocket is '
-        || coalesce(max(json ->> '$.spec.template.spec.containers[0].livenessProbe.tcpSocket'), 'not set')
-      FROM all_objects WHERE key = '/registry/deployments/default/heron'
+      SELECT coalesce('it connects to port ' || max(json ->> '$.livenessProbe.tcpSocket.port'), 'it has no tcpSocket')
+      FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
     hints:
       - Use `tcpSocket` as `web.yaml` does, with the port's number, or a name that the container gives it.
 

@@ -26,14 +26,13 @@ checks:
         WHERE s.key = '/registry/services/specs/default/web'
           AND json_patch(labels, s.json -> '$.spec.selector') = labels)
     sees: |
-      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
-        coalesce(s.json -> '$.spec.selector', 'nothing'),
-        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
-        (SELECT coalesce(group_concat(pod, ', '), 'none')
-          FROM service_backends WHERE service = 'web' AND ready))
-      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
-        WHERE key = '/registry/deployments/default/trial-web') AS d
-      WHERE s.key = '/registry/services/specs/default/web'
+      SELECT printf('the Service selects %s, which leads to %s; new pods of trial-web get %s',
+        coalesce(group_concat(l.key || '=' || l.value, ',') FILTER (WHERE kind = 'Service'), 'nothing'),
+        (SELECT coalesce(group_concat(pod, ', '), 'no pods') FROM service_backends WHERE service = 'web' AND ready),
+        coalesce(group_concat(l.key || '=' || l.value, ',') FILTER (WHERE kind = 'Deployment'), 'no labels yet'))
+      FROM all_objects AS o,
+        json_each(o.json, iif(kind = 'Service', '$.spec.selector', '$.spec.template.metadata.labels')) AS l
+      WHERE o.key IN ('/registry/services/specs/default/web', '/registry/deployments/default/trial-web')
     hints:
       - Which label does only its pod have? See `kubectl get pods -L version`.
 

@@ -16,9 +16,9 @@ checks:
         FROM all_objects AS d, json_tree(d.json, '$.spec.template.spec.affinity.nodeAffinity') AS f
         WHERE d.key = '/registry/deployments/default/heron' AND f.path LIKE '%required%.values')
     sees: |
-      SELECT 'it requires ' || coalesce(group_concat(f.value, ', '), 'nothing')
+      SELECT 'its required values are ' || coalesce(group_concat(f.atom, ', '), 'none')
       FROM all_objects AS d, json_tree(d.json, '$.spec.template.spec.affinity.nodeAffinity') AS f
-      WHERE d.key = '/registry/deployments/default/heron' AND f.path LIKE '%required%.matchExpressions'
+      WHERE d.key = '/registry/deployments/default/heron' AND f.path LIKE '%required%.values'
     hints:
       - "`In` accepts any item of `values`."
 

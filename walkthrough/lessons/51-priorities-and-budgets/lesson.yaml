@@ -18,10 +18,8 @@ checks:
         AND json ->> '$.spec.selector' LIKE '%"heron"%'
         AND json ->> '$.status.expectedPods' > 0 AND json ->> '$.status.desiredHealthy' = 1
     sees: |
-      SELECT 'budgets: ' || coalesce(group_concat(
-        printf('%s selects %s and keeps %d of %d pods', name, json ->> '$.spec.selector',
-          json ->> '$.status.desiredHealthy', json ->> '$.status.expectedPods'),
-        ', '), 'none of yours')
+      SELECT coalesce(group_concat(printf('the budget %s selects %d pods, and keeps %d', name,
+        json ->> '$.status.expectedPods', json ->> '$.status.desiredHealthy'), '; '), 'you have not created one')
       FROM all_objects WHERE key LIKE '/registry/poddisruptionbudgets/default/%' AND name <> 'batch'
     hints:
       - Which label does the pod have, and which does the budget select?
