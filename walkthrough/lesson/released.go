@@ -64,7 +64,6 @@ var corrections = map[string]string{
 	"366a159c394d6ce205c1259ec83ff5a0": "27e4c4973277ca2e387f487626fd7620", // 19 rejects a probe that cannot start
 	"bc2b79240fe1eb04f41bc89936a3e93a": "47336c945478203704cb1c761a2cde26", // 23 ends a step with the HPA's behavior
 	"bcfb710f041f94436a790943a8175d53": "8586c3b07c78996c8b165d64fadc2ba4", // 30 ends a step with crictl
-	"fe112042d65c3a74b52962dbb2c3d575": "38fdd73e3cf0b28241631ea377d5ed46", // 32 rejects a copied snapshot
 	"4c8b090a35222f776013ad0989a3cfeb": "f5ecce5090caeb2972edf53b0da9b1f6", // 6 checks the template's labels
 	"fc5e337fec2f00cdf5ee7984a8a25670": "69fc0e7470cb19c0582adc83ad142cc2", // 24 checks the template's labels
 	"4d395982a556ad84883d1064ca7cc50d": "85eb742730076302ae556829d0000223", // 38 checks the template's labels
@@ -72,6 +71,15 @@ var corrections = map[string]string{
 	"9dbc1b1468aa408b3426737013c0c4c1": "b1d6414e99601663f74d6cd8e3c5e78e", // 42 checks what the probes do
 	"50879ba1e0e27a504695bc182295ce2c": "80df87fe83da433a515dd01dc04f8ac7", // 44 checks the template's labels
 	"296de3928af457f940b7945195fc2a0c": "bdf451fc28b4b219374e5d99872862bd", // 50 checks the template's tolerations
+	"051352b7f014157ae82227883da52697": "38fdd73e3cf0b28241631ea377d5ed46", // 32 rejects a copied or late snapshot
+	"ffed0cd4bb8ff6bd8b81d093064cc1b8": "b18ef6186637bfa6e89ef7ee35fd3efb", // 34 reads every selector operator
+	"654f86f6103f8240057587192059f06a": "e16f24e97a2bd9c6a2fc791821f56a8d", // 37 shows only status and location
+	"6897e1799229655149216294927a2f99": "649da37300370dc92f8632a011e07077", // 40 rejects a replaced pod
+	"2a8cf2bc07ba312a8315103c507c68de": "1e474c8b33b182f00470f554b4d5457d", // 41 rejects a cached name
+	"5a2928a520e334ce5d7f266523be087d": "b6503fef8b8047becc70206eadd53ce2", // 43 accepts a work queue
+	"722820f5ae31e4f541ebf191e780973f": "10917092e7c1afd013f107106b3c3f53", // 47 rejects wide rules and pod addresses
+	"fccaacdcbfc31f35008392c836157a38": "9143fc41ef304f2728280e96dd8b6fe0", // 49 rejects a pod that evaded admission
+	"0c21ffe7e50f04b5b827a99b030d3e3f": "d6c34ff174d8b6031cb58ef33ed04d1a", // 54 checks that the cleanup came first
 }
 
 // notRegraded precedes the conditions that a correction has appended to a check's query. The grader does not repeat

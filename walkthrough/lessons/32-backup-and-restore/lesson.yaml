@@ -17,14 +17,25 @@ setup:
 
 checks:
   - fact: /opt/before.db on the control plane node is a snapshot
+    sql: |
+      -- Not regraded:
+      SELECT 1 WHERE NOT EXISTS (SELECT * FROM volume_file WHERE path GLOB '*opt/before.db' AND modified > (
+        SELECT min(request.at) FROM kv JOIN request ON request.id = kv.request_id
+        WHERE kv.key = '/registry/configmaps/default/heron' AND request.verb = 'restore'))
     run: >-
       kuberow ssh control-plane 'cd /opt;
       etcdutl snapshot status before.db >/dev/null 2>&1 || { echo the node has no snapshot at /opt/before.db; exit 1; };
       for old in monday.db tuesday.db wednesday.db backup.db; do
       if cmp -s before.db $old; then echo it is a copy of $old, so it lacks the later changes; exit 1; fi; done'
+    sees: |
+      SELECT 'it was saved after the restore, so it lacks what the restore discarded'
+      FROM volume_file WHERE path GLOB '*opt/before.db' AND modified > (
+        SELECT min(request.at) FROM kv JOIN request ON request.id = kv.request_id
+        WHERE kv.key = '/registry/configmaps/default/heron' AND request.verb = 'restore')
     hints:
       - Which of the two programs talks to the running etcd, and what does it need to connect?
       - Run `etcdctl snapshot save` on the node, with the three certificate flags from above.
+      - If you have already restored, run `kuberow lesson back`, and save first.
 
   - fact: the original heron is back, with its last value
     sql: |
@@ -73,6 +84,12 @@ wrong:
   - type: |
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
+    red: /opt/before.db on the control plane node is a snapshot
+  # Saves only after the restore has discarded the later writes.
+  - type: |
+      kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
+      kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
+      kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
     red: /opt/before.db on the control plane node is a snapshot
 
 debrief: >

@@ -36,7 +36,7 @@ checks:
       - Why is `ResolvedRefs` false? Whose consent is missing, that of the route's team or of the Service's?
       - A ReferenceGrant belongs in the namespace of the object that it exposes. Correct `grant.yaml`, and apply it.
 
-  # A selector excludes labs if it requires a label, or one of several values, that labs lacks.
+  # A selector excludes labs if any one of its requirements does not hold for labs.
   - fact: the Gateway does not allow routes from labs
     sql: |
       WITH allowed AS (
@@ -49,11 +49,13 @@ checks:
             EXISTS (SELECT 1 FROM json_each(namespaces, '$.selector.matchLabels')
                     WHERE (key, value) NOT IN labs)
             OR EXISTS (SELECT 1 FROM json_each(namespaces, '$.selector.matchExpressions') AS e
-                       WHERE json_extract(e.value, '$.operator') = 'In' AND NOT EXISTS (
-                         SELECT 1 FROM json_each(e.value, '$.values') AS v
-                         WHERE (json_extract(e.value, '$.key'), v.value) IN labs)))))
+                       WHERE (json_extract(e.value, '$.operator') IN ('In', 'Exists')) <> EXISTS (
+                         SELECT 1 FROM labs WHERE labs.name = json_extract(e.value, '$.key')
+                           AND (json_extract(e.value, '$.operator') LIKE '%Exist%'
+                             OR labs.value IN (SELECT v.value FROM json_each(e.value, '$.values') AS v)))))))
     sees: |
-      SELECT 'its listeners allow ' || coalesce(group_concat(l.value ->> '$.allowedRoutes.namespaces', ', '), 'none')
+      SELECT iif(max(l.value ->> '$.allowedRoutes.namespaces.from' = 'All'), 'a listener allows all namespaces',
+        'the selector of a listener matches the labels of labs')
       FROM all_objects AS o, json_each(o.json, '$.spec.listeners') AS l WHERE resource = 'gateways'
     hints:
       - Which namespaces does `allowedRoutes` select now? The namespace `labs` needs a grant, not access to the Gateway.
@@ -72,6 +74,11 @@ solve:
     edit grant.yaml 'name: beta, namespace: shop' 'name: all, namespace: labs'
     edit grant.yaml ', name: heron-beta' ''
     kubectl apply -f gateway.yaml -f grant.yaml
+  # A selector can also name the namespace that it excludes.
+  - |
+    edit gateway.yaml 'matchLabels: {edge: allowed}' 'matchExpressions: [{key: kubernetes.io/metadata.name, operator: NotIn, values: [labs]}]'
+    edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
+    kubectl apply -f gateway.yaml -f grant.yaml
 
 wrong:
   - type: |
@@ -87,6 +94,12 @@ wrong:
       kubectl label namespace shop labs edge=allowed
       edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
       kubectl apply -f grant.yaml
+    red: the Gateway does not allow routes from labs
+  # Every namespace has this label.
+  - type: |
+      edit gateway.yaml 'matchLabels: {edge: allowed}' 'matchExpressions: [{key: kubernetes.io/metadata.name, operator: Exists}]'
+      edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
+      kubectl apply -f gateway.yaml -f grant.yaml
     red: the Gateway does not allow routes from labs
 
 debrief: >

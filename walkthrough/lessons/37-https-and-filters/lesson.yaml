@@ -10,20 +10,26 @@ setup:
 
 checks:
   - fact: plain HTTP gets a permanent redirect to HTTPS
-    run: kubectl exec client -- curl -sI -m 5 http://edge-kuberow/faq.html
+    run: >-
+      kubectl exec client -- sh -c 'echo $(curl -sSI -m 5 http://edge-kuberow/faq.html |
+      grep -iE "^(HTTP|location)" | tr -d "\r")'
     output: "(?is)HTTP/1.1 301.*location: https://edge-kuberow(:443)?/faq.html"
     hints:
       - Which routes attach to the listener `http`, and which of them wins?
       - Attach `web` to `https` only. Then see `kubectl explain httproute.spec.rules.filters.requestRedirect`.
 
   - fact: HTTPS serves the home page
-    run: kubectl exec client -- curl -sk -m 5 https://edge-kuberow/
+    run: >-
+      kubectl exec client -- sh -c 'echo $(curl -fsk -m 5 -w "(status %{http_code})"
+      https://edge-kuberow/)'
     output: Welcome
     hints:
       - Which route serves `/` on the listener `https`? A redirect there would never end.
 
   - fact: /heron/faq.html serves the application's /faq.html
-    run: kubectl exec client -- curl -sk -m 5 https://edge-kuberow/heron/faq.html
+    run: >-
+      kubectl exec client -- sh -c 'echo $(curl -fsk -m 5 -w "(status %{http_code})"
+      https://edge-kuberow/heron/faq.html)'
     output: Questions
     hints:
       - Which path does the application receive? See `kubectl logs web`.

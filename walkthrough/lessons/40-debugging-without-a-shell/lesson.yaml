@@ -27,11 +27,17 @@ checks:
       - What is the container's name in `heron.yaml`? Pass it as `--target`.
 
   - fact: the Service heron responds
+    sql: |
+      -- Not regraded:
+      SELECT 1 WHERE NOT EXISTS (SELECT * FROM kv WHERE key = '/registry/pods/default/heron' AND version = 0)
     run: kubectl exec client -- curl -sS -m 3 heron
     output: found
+    sees: |
+      SELECT 'the pod that you had to examine was deleted' FROM kv
+      WHERE key = '/registry/pods/default/heron' AND version = 0
     hints:
       - What follows `-listen` in the output of `ps`?
-      - Change `targetPort` in `heron.yaml`, and apply it.
+      - Change `targetPort` in `heron.yaml`, and apply it. If you deleted the pod, run `kuberow lesson back`.
 
 solve:
   - |
@@ -45,6 +51,12 @@ solve:
 
 wrong:
   - type: kubectl debug heron --image=busybox --target=server -- ps
+    red: the Service heron responds
+  # A new pod reads the new port, which hides the problem instead of finding it.
+  - type: |
+      kubectl delete pod heron --now
+      kubectl apply -f heron.yaml
+      kubectl debug heron --image=busybox --target=server -- ps
     red: the Service heron responds
 
 debrief: >

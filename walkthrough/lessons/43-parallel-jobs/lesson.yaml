@@ -11,7 +11,9 @@ checks:
   - fact: the CronJob's Jobs run three pods at once
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/cronjobs/default/heron'
-        AND json ->> '$.spec.jobTemplate.spec.completions' = 3 AND json ->> '$.spec.jobTemplate.spec.parallelism' >= 3
+        AND json ->> '$.spec.jobTemplate.spec.parallelism' >= 3
+        -- Without completions, a Job starts as many pods as parallelism says, and replaces none that succeeds.
+        AND coalesce(json ->> '$.spec.jobTemplate.spec.completions', json ->> '$.spec.jobTemplate.spec.parallelism') = 3
     sees: |
       SELECT 'it has ' || coalesce(group_concat(
         printf('completions: %s and parallelism: %s', coalesce(job ->> 'completions', 'unset'),
@@ -43,6 +45,11 @@ solve:
     kuberow clock +2m
   - |
     kubectl patch cronjob heron -p 'spec: {jobTemplate: {spec: {completions: 3, parallelism: 3}}}'
+    kubectl create job trial --from=cronjob/heron
+    kuberow clock +2m
+  # A Job for a work queue has no completions.
+  - |
+    kubectl patch cronjob heron -p 'spec: {jobTemplate: {spec: {parallelism: 3}}}'
     kubectl create job trial --from=cronjob/heron
     kuberow clock +2m
 

@@ -16,17 +16,29 @@ checks:
           AND coalesce(rule.value ->> '$.ports[0].endPort', 80) = 80)
         FROM all_objects AS p, json_each(p.json, '$.spec.egress') AS rule, json_each(rule.value, '$.to') AS peer
         WHERE p.name = 'app' AND peer.value ->> '$.ipBlock.cidr' = '203.0.113.0/24')
+      -- Not regraded:
+      -- A rule without a destination allows the block too.
+      AND NOT EXISTS (SELECT * FROM policy_rules
+        WHERE policy = 'app' AND direction = 'Egress' AND rule NOT NULL AND peer IS NULL AND port IS NOT 53)
     sees: |
-      SELECT 'allowed blocks: ' || coalesce(group_concat(
-        printf('%s on %s %s%s', peer ->> '$.ipBlock.cidr', coalesce(protocol, 'every'), coalesce(port, 'port'),
-          '-' || nullif(end_port, port)),
-        ', '), 'none')
-      FROM policy_rules WHERE policy = 'app' AND direction = 'Egress' AND peer -> 'ipBlock' IS NOT NULL
+      SELECT 'it allows ' || coalesce(group_concat(
+        printf('%s on %s %s%s', coalesce(peer ->> '$.ipBlock.cidr', 'every address'), coalesce(protocol, 'every'),
+          coalesce(port, 'port'), '-' || nullif(end_port, port)),
+        ', '), 'no block')
+      FROM policy_rules WHERE policy = 'app' AND direction = 'Egress' AND rule NOT NULL
+        AND (peer -> 'ipBlock' IS NOT NULL OR peer IS NULL AND port IS NOT 53)
     hints:
       - Each dash directly under `egress` starts a rule, with its own `to` and `ports`.
 
   - fact: app can connect to db on port 6379
+    sql: |
+      -- Not regraded:
+      SELECT 1 WHERE NOT EXISTS (
+        SELECT * FROM policy_rules WHERE peer ->> '$.ipBlock.cidr' <> '203.0.113.0/24' AND port IS NOT 53)
     run: kuberow trace pod/app db:6379
+    sees: |
+      SELECT 'the policy ' || policy || ' has the block ' || (peer ->> '$.ipBlock.cidr') || '; select pods by label'
+      FROM policy_rules WHERE peer ->> '$.ipBlock.cidr' <> '203.0.113.0/24' AND port IS NOT 53
     hints:
       - Where does `kuberow trace pod/app db:6379` fail? Both policies must allow the connection.
 
@@ -75,6 +87,22 @@ wrong:
       edit db-policy.yaml '{}' '{matchLabels: {run: app}}'
       kubectl apply -f db-policy.yaml
     red: the block is allowed on TCP port 80 only
+  # Opens port 6379 of every address.
+  - type: |
+      kubectl patch networkpolicy app -p 'spec: {egress: [{ports: [{port: 53, protocol: UDP}]},
+        {ports: [{port: 6379}]},
+        {to: [{ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 80}]}]}'
+      edit db-policy.yaml '{}' '{matchLabels: {run: app}}'
+      kubectl apply -f db-policy.yaml
+    red: the block is allowed on TCP port 80 only
+  # Selects db by its address.
+  - type: |
+      kubectl patch networkpolicy app -p 'spec: {egress: [{ports: [{port: 53, protocol: UDP}]},
+        {to: [{ipBlock: {cidr: 10.0.0.0/8}}], ports: [{port: 6379}]},
+        {to: [{ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 80}]}]}'
+      edit db-policy.yaml '{}' '{matchLabels: {run: app}}'
+      kubectl apply -f db-policy.yaml
+    red: app can connect to db on port 6379
 
 debrief: >
   Within one rule, the peer and the port must both match. Among rules, any one is enough. So each peer with its own

@@ -13,11 +13,24 @@ checks:
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/namespaces/default'
         AND json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' = 'restricted'
+      -- Not regraded:
+      -- Admission checks a pod only when it is created.
+      AND NOT EXISTS (SELECT * FROM live JOIN kv AS pod USING (id)
+        WHERE live.key GLOB '/registry/pods/default/heron-*' AND pod.value ->> '$.metadata.deletionTimestamp' IS NULL
+        AND 'restricted' IS NOT (
+          SELECT value ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' FROM kv
+          WHERE key = '/registry/namespaces/default' AND mod_revision < pod.create_revision ORDER BY id DESC))
     run: kubectl rollout status deployment/heron --watch=false
     output: successfully
     sees: |
-      SELECT 'the namespace enforces '
-        || coalesce(max(json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"'), 'nothing')
+      SELECT coalesce((SELECT 'its pod was created while restricted was not enforced'
+        FROM live JOIN kv AS pod USING (id)
+        WHERE live.key GLOB '/registry/pods/default/heron-*' AND pod.value ->> '$.metadata.deletionTimestamp' IS NULL
+        AND 'restricted' IS NOT (
+          SELECT value ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' FROM kv
+          WHERE key = '/registry/namespaces/default' AND mod_revision < pod.create_revision ORDER BY id DESC)),
+        'the namespace enforces '
+        || coalesce(max(json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"'), 'nothing'))
       FROM all_objects WHERE key = '/registry/namespaces/default'
     hints:
       - If there is no pod, read the events of the ReplicaSet. If there is one, read its own.
@@ -60,6 +73,14 @@ wrong:
       edit heron.yaml 'add: [NET_ADMIN]' 'drop: [ALL]'
       edit heron.yaml default web
       kubectl apply -f heron.yaml
+    red: heron runs under the restricted standard
+  # The pod runs, but its replacement would be rejected.
+  - type: |
+      edit heron.yaml 'runAsNonRoot: true' 'runAsUser: 1000'
+      edit heron.yaml default web
+      kubectl label namespace default pod-security.kubernetes.io/enforce-
+      kubectl apply -f heron.yaml
+      kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
     red: heron runs under the restricted standard
 
 debrief: >
