@@ -47,6 +47,21 @@ func TestALessonFitsItsFormat(t *testing.T) {
 	}
 }
 
+// The guess is recalled at the start of a step, so that step must start with the answer, and not with another section.
+func TestGuessIsRecalledWithItsAnswer(t *testing.T) {
+	all, err := All()
+	must(t, err)
+	for _, l := range all {
+		a := &Attempt{Lesson: l}
+		for a.step < len(l.steps)-1 && !a.answersGuess() {
+			a.step++
+		}
+		if next, _, _ := strings.Cut(strings.TrimSpace(l.steps[a.step].text), "\n"); strings.HasPrefix(next, "#") {
+			t.Errorf("%s recalls the guess above %q; put <!-- answer --> before its answer", l.Name, next)
+		}
+	}
+}
+
 // word is one line of words.yaml.
 type word struct {
 	Word   string `json:"word"`
