@@ -81,7 +81,7 @@ func TestStricterCheckKeepsAnEarlierGrade(t *testing.T) {
 	expect(t, gradedFile(t, lab.FromRubric(l.Rubric()), "testdata/ada-768a19b.handin"), "Ada: 1 of 1 point")
 }
 
-// testdata/identities has what 768a19b stored in attempts and submissions.
+// testdata/identities has what 768a19b stored in attempts and submissions, and what 6c5e8b3 stored for lesson 55.
 func TestLessonsKeepTheirReleasedIdentities(t *testing.T) {
 	released, err := os.ReadFile("testdata/identities")
 	must(t, err)
