@@ -20,6 +20,7 @@ import (
 var (
 	examWeek     = regexp.MustCompile("`(\\w+)`\\s+(?:fits\\s+)?after\\s+week\\s+(\\d+)")
 	reviewLesson = regexp.MustCompile("`kuberow lesson (\\d+)`")
+	markdownCode = regexp.MustCompile("(?s)```.*?```|`[^`]+`")
 )
 
 // course has the skills that each lesson practices, by the lesson's number.
@@ -72,8 +73,8 @@ func (c course) teaches(lessons []string, skill string) bool {
 
 // labSource is a built-in lab, with its first right answer.
 type labSource struct {
-	answer, solution, grader string
-	starters, files          map[string]string // files has those of the answers too
+	task, answer, solution, grader string
+	starters, files                map[string]string // files has those of the answers too
 }
 
 func readLab(t *testing.T, name string) labSource {
@@ -91,7 +92,7 @@ func readLab(t *testing.T, name string) labSource {
 		return files
 	}
 	source := labSource{
-		answer: spec.Right[0], solution: string(folder.Files["solution.md"]),
+		task: string(folder.Files["task.md"]), answer: spec.Right[0], solution: string(folder.Files["solution.md"]),
 		grader: string(folder.Files["grade.sql"]), starters: below("files/"), files: below("files/"),
 	}
 	maps.Copy(source.files, below("answers/"))
@@ -107,6 +108,20 @@ func (l labSource) needs(t *testing.T, answer string) []string {
 		}
 	}
 	return slices.Sorted(maps.Keys(s.typed))
+}
+
+// explains reports whether a skill is a field that the task shows as code: alone, at the end of a path, or as YAML.
+func (l labSource) explains(skill string) bool {
+	_, key, isField := strings.Cut(skill, ".")
+	shown := regexp.MustCompile("[`.]" + regexp.QuoteMeta(key) + "`|\\b" + regexp.QuoteMeta(key) + ":")
+	return isField && slices.ContainsFunc(markdownCode.FindAllString(l.task, -1), shown.MatchString)
+}
+
+// untaught returns the skills of a lab's answer that neither the earlier lessons nor its own task teach.
+func (c course) untaught(t *testing.T, l labSource, earlier []string) []string {
+	return slices.DeleteFunc(l.needs(t, l.answer), func(skill string) bool {
+		return c.teaches(earlier, skill) || l.explains(skill)
+	})
 }
 
 // lessonsBefore returns, for each lab and exam, the lessons that the syllabus assigns before it.
@@ -146,15 +161,38 @@ func TestLessonsTeachWhatIsGraded(t *testing.T) {
 			if len(needs) == 0 {
 				t.Error("found nothing in the answer")
 			}
-			for _, skill := range needs {
-				if !all.teaches(before[name], skill) && !slices.Contains(ungraded[name], skill) {
-					t.Errorf("no earlier lesson practices %s; later ones: %v", skill, all.teachers(skill))
+			for _, skill := range all.untaught(t, source, before[name]) {
+				if !slices.Contains(ungraded[name], skill) {
+					t.Errorf("neither the task nor an earlier lesson teaches %s; later lessons: %v",
+						skill, all.teachers(skill))
 				}
 			}
 			for _, task := range strings.Split(source.answer, "# Task ")[1:] {
 				all.checkReview(t, source, task, before[name])
 			}
 		})
+	}
+}
+
+func TestTaskCanExplainAField(t *testing.T) {
+	const field = "ServiceSpec.sessionAffinity"
+	all := course{"1": {"kubectl patch": true}, "2": {field: true}}
+	for task, want := range map[string]string{
+		"Set `sessionAffinity` to keep a client on one pod.":        "",
+		"`spec.sessionAffinity` keeps a client on one pod.":         "",
+		"Add this:\n\n```yaml\nsessionAffinity: ClientIP\n```\n":    "",
+		"Keep each client on one pod.":                              field,
+		"`sessionAffinityConfig` sets the timeout.":                 field,
+		"In `web`, mind sessionAffinity: it matters to the `cart`.": field,
+	} {
+		source := labSource{task: task, answer: "kubectl patch service web -p 'spec: {sessionAffinity: ClientIP}'"}
+		if got := strings.Join(all.untaught(t, source, []string{"1"}), ", "); got != want {
+			t.Errorf("with the task %q, the untaught skills are %q, want %q", task, got, want)
+		}
+	}
+	source := labSource{task: "Run `kubectl drain`.", answer: "kubectl drain node-1"}
+	if got := all.untaught(t, source, []string{"1", "2"}); !slices.Equal(got, []string{"kubectl drain"}) {
+		t.Errorf("the untaught skills are %q, but a command needs a lesson even if the task names it", got)
 	}
 }
 
@@ -181,6 +219,9 @@ func (c course) checkReview(t *testing.T, exam labSource, task string, earlier [
 	}
 	for _, skill := range exam.needs(t, answer) {
 		teachers := c.teachers(skill)
+		if len(teachers) == 0 && exam.explains(skill) {
+			continue
+		}
 		if len(teachers) < common && !c.teaches(named, skill) {
 			t.Errorf("task %s names the lessons %v, but %s is in %v", number, named, skill, teachers)
 		}
