@@ -43,7 +43,7 @@ wrong:
     red: you created it, and no controller reacted
 
 debrief: >-
-  One command wrote one row. The API server only stores objects. Everything else that happens in a cluster is the work
-  of a controller.
+  The API server only stores objects, and controllers do everything else. No controller had work to do for your object,
+  so one command wrote one row.
 
 can: You can now explain each step from `kubectl create deployment` to a running container.

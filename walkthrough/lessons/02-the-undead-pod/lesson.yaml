@@ -14,7 +14,7 @@ checks:
       SELECT name FROM pods
       WHERE status = 'Running' AND '/registry/pods/default/' || name NOT IN (SELECT key FROM owner)
     sees: |
-      SELECT 'pods without an owner: ' || coalesce(group_concat(name || ' is ' || status, ', '), 'none')
+      SELECT coalesce(group_concat(name || ' is ' || status, ', '), 'every pod has an owner')
       FROM pods WHERE '/registry/pods/default/' || name NOT IN (SELECT key FROM owner)
     hints:
       - A ReplicaSet doesn't know its pods by name. How does it find them?
@@ -71,7 +71,7 @@ solution: >-
   A trailing minus sign removes a label.
 
 debrief: >-
-  The ReplicaSet controller released the pod that no longer matched, and created a replacement. Nothing manages the
-  old pod now, so you can inspect it for as long as you like.
+  Labels decide which pods belong to a ReplicaSet. When yours stopped matching, the controller counted one pod too few
+  and created another. The old pod is yours to inspect.
 
 can: You can now explain reconciliation, and isolate a pod for debugging.

@@ -65,7 +65,7 @@ wrong:
     red: the shops in Lima are deleted
 
 debrief: >-
-  Even a deletion adds a row. `kubectl get` shows only current objects, but `kuberow history --kind configmaps` still
-  lists the shops that you deleted.
+  The default table hides most of an object. When it can't answer your question, find the field in the YAML, and make
+  it a column.
 
 can: You can now read an object's YAML, and list any field as a column.

@@ -34,14 +34,13 @@ checks:
           AND json_patch(labels, s.json -> '$.spec.selector') = labels)
     run: kubectl exec client -- curl -sS -m 5 http://heron
     sees: |
-      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
-        coalesce(s.json -> '$.spec.selector', 'nothing'),
-        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
-        (SELECT coalesce(group_concat(printf('%s (port %d to %d)', pod, port, target_port), ', '), 'none')
-          FROM service_backends WHERE service = 'heron' AND ready))
-      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
-        WHERE key = '/registry/deployments/default/heron') AS d
-      WHERE s.key = '/registry/services/specs/default/heron'
+      SELECT iif(count(*), printf('the Service selects %s; ready endpoints: %d%s', s.selector,
+          (SELECT count(DISTINCT pod) FROM service_backends WHERE service = 'heron' AND ready),
+          iif(json_patch(labels, json_extract(o.json, '$.spec.selector')) = labels, '', '; new pods would not match')),
+        'the Service or Deployment is missing')
+      FROM services AS s, all_objects AS o, (SELECT json_extract(json, '$.spec.template.metadata.labels') AS labels
+        FROM all_objects WHERE key = '/registry/deployments/default/heron')
+      WHERE s.name = 'heron' AND o.key = '/registry/services/specs/default/heron'
     hints:
       - Compare the selector in `kubectl describe service heron` with `kubectl get pods --show-labels`.
       - A pod must match every label in the selector. See `kubectl set selector --help`.
@@ -95,7 +94,7 @@ wrong:
     red: the Service has its original ClusterIP
 
 debrief: >-
-  You never listed any addresses. Once the selector and the labels matched, the EndpointSlice controller filled them
-  in.
+  A Service reaches exactly the pods that match every label in its selector. When one has no endpoints, compare its
+  selector with the pods' labels first.
 
 can: You can now diagnose a Service that has no endpoints, and control which pods receive its traffic.

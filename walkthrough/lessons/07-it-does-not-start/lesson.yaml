@@ -53,8 +53,8 @@ checks:
         FROM kv JOIN live USING (id) WHERE live.key = '/registry/deployments/default/otter')
       WHERE CASE WHEN request LIKE '%m' THEN CAST(request AS REAL) / 1000 ELSE CAST(request AS REAL) END >= 1
     sees: |
-      SELECT 'its resources are ' || coalesce(max(json ->> '$.spec.template.spec.containers[0].resources'), 'not set')
-      FROM all_objects WHERE key = '/registry/deployments/default/otter'
+      SELECT printf('it requests %g CPU', coalesce(cpu_request_millicores, cpu_limit_millicores, 0) / 1000.0)
+      FROM all_containers WHERE key = '/registry/deployments/default/otter'
     hints:
       - With a smaller request, the pod could be starved on a busy node. `1` is one CPU, and `100m` is a tenth.
 
@@ -105,7 +105,7 @@ wrong:
     red: none of the Deployments was deleted
 
 debrief: >-
-  Each change to a pod template created a new ReplicaSet, and with it a new pod. You didn't have to delete the broken
-  pods: the Deployment replaced them.
+  The status tells you where to look: events if the container never started, and the log if it did. The fix goes in the
+  pod template, and the Deployment then replaces the broken pod.
 
 can: You can now diagnose Pending, ImagePullBackOff and CrashLoopBackOff from events and logs.

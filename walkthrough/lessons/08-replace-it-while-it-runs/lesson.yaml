@@ -18,7 +18,7 @@ checks:
       SELECT name FROM deployments
       WHERE name = 'heron' AND ready = '4/4' AND uptodate = 4 AND images LIKE '%nginx:1.29'
     sees: |
-      SELECT 'heron has ' || ready || ' ready, ' || uptodate || ' created from ' || images
+      SELECT ready || ' pods are ready, and ' || uptodate || ' have the image ' || images
       FROM deployments WHERE name = 'heron'
     hints:
       - Change the strategy before the image. Which field allowed `shop` to drop to three ready pods?
@@ -97,7 +97,7 @@ wrong:
     red: all 4 pods of heron run nginx:1.29
 
 debrief: >-
-  An old pod was terminated only when four others were ready. The price of this guarantee is spare capacity: the
-  cluster needs room for an extra pod.
+  To lose no capacity in a rollout, start each new pod before an old one stops. The price is spare room: the cluster
+  must fit an extra pod.
 
 can: You can now roll out a new version without downtime, and roll back a bad one.
