@@ -73,6 +73,7 @@ wrong:
     red: you chose the node, not the default scheduler
 
 debrief: >-
-  The kubelet started the pod as soon as `spec.nodeName` was set. It doesn't care who made the decision.
+  Scheduling a pod means setting one field. The kubelet started yours as soon as `spec.nodeName` was set, whoever had
+  made the decision.
 
 can: You can now explain what the scheduler does, and create objects from manifests.

@@ -34,12 +34,7 @@ checks:
       )
       SELECT 'three' WHERE 3 = (SELECT count(*) FROM original JOIN live USING (key) JOIN pods USING (namespace, name) WHERE status = 'Running')
     sees: |
-      WITH original(key) AS (
-        SELECT key FROM kv WHERE key LIKE '/registry/pods/default/heron-%' AND version = 1 AND mod_revision > (
-          SELECT max(mod_revision) FROM kv WHERE key = '/registry/deployments/default/heron' AND version = 1)
-        ORDER BY id LIMIT 3
-      )
-      SELECT count(*) || ' remaining' FROM original JOIN live USING (key) JOIN pods USING (namespace, name) WHERE status = 'Running'
+      SELECT 'at least one was deleted, or is not running'
     hints:
       - Run `kuberow ripple`. What deleted the pods, and why?
       - "`kuberow lesson back` restores them. Then read about `--cascade` in `kubectl delete --help`."
@@ -80,7 +75,7 @@ wrong:
     red: the original three pods are running
 
 debrief: >-
-  The pods lost their owner references, so the garbage collector leaves them alone. They are now orphans: if one is
-  deleted, nothing replaces it.
+  Deletion follows owner references. Your pods lost theirs, so the garbage collector leaves them alone. They are now
+  orphans: if one is deleted, nothing replaces it.
 
 can: You can now predict what a deletion will remove, and explain why an object is stuck terminating.

@@ -73,7 +73,7 @@ wrong:
     red: heron is at version 4
 
 debrief: >-
-  Versions 1 and 4 have identical content, and only the resourceVersion reveals the writes in between. Lesson 11
-  uses it to keep two clients from overwriting each other.
+  Content can change back, but a resourceVersion never does. Versions 1 and 4 look identical, and only that number
+  reveals the writes in between.
 
 can: You can now explain what a resourceVersion means, and how a cluster detects a failed node.

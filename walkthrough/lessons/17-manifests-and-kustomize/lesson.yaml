@@ -80,7 +80,7 @@ wrong:
     red: the base describes one replica of nginx:1.28
 
 debrief: >
-  The wrong path caused an error, but the wrong image name produced a valid manifest for the wrong version.
-  That is why it pays to read the output of `kubectl kustomize` before you apply it.
+  Preview an overlay before you apply it, because Kustomize reports only some mistakes. The wrong path caused an error,
+  but the wrong image name silently left the old version in place.
 
 can: You can describe several environments with one base, and keep the cluster in step with the files.

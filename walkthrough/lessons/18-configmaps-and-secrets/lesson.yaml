@@ -81,7 +81,7 @@ wrong:
     red: REGION comes from the ConfigMap
 
 debrief: >
-  The Deployment now contains only references, which the kubelet resolves when it starts a container.
-  The old password is still in the old ReplicaSet and in the rows, so a leaked password must be changed, not just moved.
+  A manifest should hold references to settings, not their values. The old password is still in the old ReplicaSet, so
+  a leaked password must be changed, not just moved.
 
 can: You can configure a container with ConfigMaps and Secrets, and predict when it sees a change.

@@ -92,7 +92,7 @@ wrong:
     red: the StatefulSet manages heron-0
 
 debrief: >
-  The orders never moved. Renaming the template made the controller look for a different claim, and create an empty one.
-  `kubectl get pvc` lists such claims until you delete them, and a cloud provider charges for them until then.
+  A StatefulSet finds its data by the claim's name. Renaming the template gave the pod a new, empty claim, while the
+  orders stayed in the old one.
 
 can: You can keep data across pod replacements, and reconnect a pod to its volume.

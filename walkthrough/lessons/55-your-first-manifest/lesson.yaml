@@ -118,6 +118,7 @@ wrong:
     red: app.yaml has the Deployment heron, with the page's text
 
 debrief: >
-  The file now describes the whole application. Apply it to any other cluster, and you get the same page.
+  A manifest starts as a draft from kubectl, and you add what is missing. Your file describes the whole application, so
+  any cluster can serve the same page.
 
 can: You can write the manifests for an image, look inside its container, and open it in your browser.
