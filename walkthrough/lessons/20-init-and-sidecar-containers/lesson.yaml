@@ -54,11 +54,8 @@ checks:
           WHERE app.value ->> 'name' = 'server' AND served.value ->> 'name' = written.value ->> 'name'
             AND written.value ->> 'readOnly' IS NOT 1)
     sees: |
-      SELECT 'mounts of init containers: ' || coalesce(group_concat(
-        container || ' has ' || volume || iif(read_only, ' read-only', ''),
-        ', '), 'none')
-      FROM volume_mounts JOIN container_specs USING (key, container)
-      WHERE key = '/registry/deployments/default/heron' AND type <> 'app'
+      SELECT iif(count(*), 'no init container writes index.html to a volume of nginx', 'the pod has no init container')
+      FROM container_specs WHERE key = '/registry/deployments/default/heron' AND type <> 'app'
     hints:
       - Which of a pod's two lists of containers has a guaranteed order?
       - A container can stay in `initContainers` and keep running, as `logger` does in `site.yaml`.
@@ -107,7 +104,7 @@ wrong:
     red: a container that writes the list starts before nginx
 
 debrief: >
-  The kubelet waits for an init container to finish, but only for a sidecar to start.
-  If the application must not start until the sidecar has done some work, give the sidecar a startup probe.
+  The kubelet waits for an init container to finish, but only for a sidecar to start. So an endless loop must not be a
+  plain init container. And a volume must be mounted where the program looks.
 
 can: You can order the containers of a pod, and share files between them.

@@ -8,8 +8,7 @@ checks:
   - fact: the CronJob heron exists
     sql: SELECT 1 FROM cronjobs WHERE namespace = 'default' AND name = 'heron'
     sees: |
-      SELECT 'CronJobs: ' || coalesce(group_concat(namespace || '/' || name, ', '), 'none')
-      FROM cronjobs
+      SELECT 'the namespace default has no CronJob with that name'
     hints:
       - Run `kubectl apply -f heron.yaml`. Which field does the error name?
       - A container that always restarts can never finish. The error lists the policies that a Job accepts.
@@ -85,7 +84,7 @@ wrong:
     red: a slow backup can finish, and no other starts in the meantime
 
 debrief: >
-  The API server caught one of the three mistakes. The other two were valid settings that meant something else,
-  so check a new CronJob by the Jobs that it creates.
+  Check a new CronJob by the Jobs that it creates. The API server caught only one of the three mistakes. The other two
+  were valid settings that meant something else.
 
 can: You can run a task once or on a schedule, and control its retries and overlaps.

@@ -37,10 +37,8 @@ checks:
         AND json_extract(value, '$.status.desiredReplicas') >= 4
         AND json_extract(value, '$.status.currentMetrics[0].resource.current') IS NOT NULL
     sees: |
-      SELECT 'HPAs: ' || coalesce(group_concat(
-        printf('%s wants %d and has the minimum %d',
-          name, json ->> '$.status.desiredReplicas', json ->> '$.spec.minReplicas'),
-        ', '), 'none')
+      SELECT iif(count(*), printf('it wants %d replicas, and its minimum is %d',
+        json_extract(json, '$.status.desiredReplicas'), json_extract(json, '$.spec.minReplicas')), 'shop has no HPA')
       FROM all_objects WHERE key GLOB '/registry/horizontalpodautoscalers/shop/*'
     hints:
       - What does `kubectl describe hpa -n shop` report? How many replicas would run on a quiet night?
@@ -60,8 +58,8 @@ checks:
         AND cast(memory AS real) * CASE ltrim(memory, '0123456789')
           WHEN 'Gi' THEN 1 << 30 WHEN 'G' THEN 1e9 WHEN 'Mi' THEN 1 << 20 WHEN 'M' THEN 1e6 ELSE 1 END <= 512 << 20
     sees: |
-      SELECT 'the quota''s status is ' || coalesce(max(json ->> '$.status'), 'missing')
-      FROM all_objects WHERE key = '/registry/resourcequotas/shop/team'
+      SELECT coalesce('the quota shows ' || max(request || ' and ' || "limit"), 'the quota was deleted')
+      FROM resourcequotas WHERE namespace = 'shop' AND name = 'team'
     hints:
       - The quota is your team's share of the cluster. How much of it can each of four pods have?
       - Restore the quota from `cluster.yaml`, and make the pods smaller.
@@ -99,7 +97,7 @@ wrong:
     red: the pods fit in the original quota
 
 debrief: >
-  One number, the CPU request, had three readers. Admission control charged it to the quota, the scheduler reserved it
-  on a node, and the HPA compared the usage with it.
+  A quota rejects any pod that doesn't declare what the quota counts: here, a CPU request and a memory limit. The
+  request then decides both how many pods the HPA wants and how many fit.
 
 can: You can size a container for a quota and an autoscaler, and find out why pods were never created.

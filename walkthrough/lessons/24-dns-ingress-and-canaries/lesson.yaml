@@ -19,9 +19,8 @@ checks:
         wget -qO- -T 5 --header Host:heron.example 10.96.0.9$path; done'
     output: heron
     sees: |
-      SELECT 'routes: ' || coalesce(group_concat(
-        printf('%s%s (%s) to %s:%s', host, path, path_type, service, port),
-        ', '), 'none')
+      SELECT coalesce(group_concat(printf('%s%s (%s) goes to %s:%s', host, path, path_type, service, port), ', '),
+        'no Ingress has such a rule')
       FROM ingress_rules WHERE host = 'heron.example' OR service = 'heron'
     hints:
       - At which step does `kuberow trace pod/client ingress/heron/cart` fail? Run it again after each fix.
@@ -48,14 +47,13 @@ checks:
         WHERE s.key = '/registry/services/specs/default/heron'
           AND json_patch(labels, s.json -> '$.spec.selector') = labels)
     sees: |
-      SELECT printf(iif(count(*), 'the Service selects %s; %s; endpoints: %s', 'the Service or Deployment is missing'),
-        coalesce(s.json -> '$.spec.selector', 'nothing'),
-        group_concat('new pods of ' || d.name || ' get ' || labels, '; '),
-        (SELECT printf('%d canary of %d', total(pod LIKE 'heron-canary-%'), count(*))
-          FROM service_backends WHERE service = 'heron' AND ready))
-      FROM all_objects AS s, (SELECT name, json -> '$.spec.template.metadata.labels' AS labels FROM all_objects
-        WHERE key GLOB '/registry/deployments/default/heron-*') AS d
+      SELECT (SELECT printf('%d of %d endpoints are canaries', total(pod LIKE 'heron-canary-%'), count(*))
+          FROM service_backends WHERE service = 'heron' AND ready)
+        || coalesce('; new pods of ' || group_concat(d.name, ' and ') || ' would not match the selector', '')
+      FROM all_objects AS s, (SELECT name, json_extract(json, '$.spec.template.metadata.labels') AS labels
+        FROM all_objects WHERE key GLOB '/registry/deployments/default/heron-*') AS d
       WHERE s.key = '/registry/services/specs/default/heron'
+        AND json_patch(labels, json_extract(s.json, '$.spec.selector')) IS NOT labels
     hints:
       - Compare the Service's selector with `kubectl get pods --show-labels`. Which pods does it match?
       - Select only the label that both versions share. Then scale so that one pod in five is a canary.
@@ -94,8 +92,7 @@ wrong:
     red: the Ingress sends every path of heron.example to the Service
 
 debrief: >
-  The API server accepted every one of these mistakes, because it does not check that an Ingress, a Service and their
-  pods fit together. The narrow selector has its own use: switching it from one track to the other moves all traffic
-  at once, which is called a blue/green release.
+  A request arrives only if the Ingress, the Service and the pods' labels all agree. The API server does not check
+  that, so follow the route one step at a time.
 
 can: You can reach a Service by name, publish it with an Ingress, and give a new version a share of its traffic.

@@ -26,8 +26,7 @@ checks:
           AND name IN ('db', 'web', 'heron', 'guest', 'scraper', 'intern'))
       WHERE total = 8 AND original = 8
     sees: |
-      SELECT 'labels: ' || coalesce(group_concat(printf('%s has %s=%s', name, label, value), ', '), 'none')
-      FROM labels WHERE resource = 'pods' AND label NOT LIKE 'topology.kubernetes.io/%'
+      SELECT 'a pod was relabeled or deleted'
     hints:
       - If you relabel or delete one pod, what stops the next pod with the same label?
       - Run `kuberow lesson back`, and change only policies.
@@ -110,7 +109,7 @@ wrong:
     red: intern cannot connect to heron
 
 debrief: >
-  Both mistakes are common. An egress policy blocks DNS unless it allows it, and one extra dash turns
-  "this namespace and this label" into "this namespace or this label".
+  An egress policy blocks DNS too, unless you allow it. And each dash under `from` starts an alternative, so one extra
+  dash turns "this namespace and this label" into "this namespace or this label".
 
 can: You can allow only the connections that a pod needs, and find the policy that blocks one.

@@ -24,8 +24,8 @@ checks:
       SELECT 1 WHERE NOT EXISTS (
         SELECT * FROM all_objects WHERE kind = 'ConfigMap' AND namespace = 'default' AND name IN ('banners', 'heron'))
     sees: |
-      SELECT 'ConfigMaps: ' || coalesce(group_concat(name, ', '), 'none')
-      FROM configmaps WHERE namespace = 'default'
+      SELECT 'unused ConfigMaps left: ' || count(*) FROM configmaps
+      WHERE namespace = 'default' AND name IN ('banners', 'heron')
     hints:
       - Which names in `kubectl get configmaps` are never a `target_name` in `object_references`?
       - >
@@ -37,8 +37,8 @@ checks:
       SELECT 1 FROM all_objects WHERE kind = 'ConfigMap' AND namespace = 'default'
         AND name IN ('prices', 'colors', 'taxes') GROUP BY kind HAVING count(*) = 3
     sees: |
-      SELECT 'ConfigMaps: ' || coalesce(group_concat(name, ', '), 'none')
-      FROM configmaps WHERE namespace = 'default'
+      SELECT 'a workload needs ' || value FROM json_each('["prices", "colors", "taxes"]')
+      WHERE value NOT IN (SELECT name FROM configmaps WHERE namespace = 'default')
     hints:
       - Can a workload need a ConfigMap while it has no pod?
       - Run `kuberow lesson back`, and include the rows whose `kind` is `CronJob`.
@@ -111,7 +111,7 @@ wrong:
     red: reports can still list pods and nodes
 
 debrief: >
-  Neither answer was in any one object. A ConfigMap doesn't know who uses it, and a service account doesn't know what it
-  may do. Both facts come from joining objects by name.
+  To audit an object, search for what points to it. A ConfigMap doesn't record who uses it, and a service account
+  doesn't record what it may do. Both answers came from joining objects by name.
 
 can: You can find out what uses an object, who may read it and which pods can connect to it.
