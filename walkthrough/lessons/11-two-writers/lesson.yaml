@@ -17,8 +17,8 @@ checks:
       WHERE live.key = '/registry/configmaps/default/drinks'
         AND json_extract(value, '$.data.juice') = '5' AND json_extract(value, '$.data.coffee') = '3'
     sees: |
-      SELECT 'drinks contains ' || json_extract(value, '$.data') FROM live JOIN kv USING (id)
-      WHERE live.key = '/registry/configmaps/default/drinks'
+      SELECT 'drinks has ' || coalesce(group_concat(entry.key || '=' || entry.value, ', '), 'no data')
+      FROM all_objects AS o, json_each(o.json, '$.data') AS entry WHERE o.key = '/registry/configmaps/default/drinks'
     hints:
       - >-
         `kuberow history configmap/drinks --diff` shows Ben's changes. Any other difference between `carla.yaml` and
@@ -79,7 +79,7 @@ wrong:
     red: drinks has both of Carla's changes
 
 debrief: >-
-  You compared the original, Carla's copy and the live object, and sent only her changes. That's a three-way merge.
-  Applying her whole file would have restored the old price of tea.
+  To merge safely, compare three versions: the original, the edited copy and the live object. Then send only the edits.
+  Carla's whole file would have restored the old price of tea.
 
 can: You can now explain a 409 Conflict, and update a shared object without losing changes.

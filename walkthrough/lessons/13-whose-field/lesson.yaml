@@ -58,7 +58,7 @@ wrong:
     red: you manage spec.replicas, and ana does not
 
 debrief: >-
-  You took over exactly one field. If Ana applies `shop.yaml` again, she gets a conflict instead of silently scaling
-  back to two replicas. Try it.
+  Ownership is per field, so send only the fields that you want to own. If Ana applies `shop.yaml` again, she gets a
+  conflict instead of silently scaling back to two replicas.
 
 can: You can now share an object between field managers, and resolve an apply conflict.

@@ -144,7 +144,7 @@ wrong:
     red: the Deployment otter was never deleted
 
 debrief: >-
-  No pod moved. Changing the template created new pods, and the scheduler placed each one under your rule. Losing a
-  zone now costs one replica instead of all three.
+  Spreading pods takes both a rule and room in every zone. No pod moved: changing the template created new ones. Losing
+  a zone now costs one replica instead of three.
 
 can: You can now explain why a pod is on its node, and spread replicas across zones.

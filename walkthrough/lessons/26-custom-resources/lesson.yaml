@@ -16,9 +16,9 @@ checks:
         AND greeting.name = 'hello' AND entry.value LIKE '%f:ownerReferences%'
         AND json_extract(entry.value, '$.manager') NOT LIKE 'kubectl%'
     sees: |
-      SELECT 'its owner is ' || coalesce(max(json ->> '$.metadata.ownerReferences[0].name'), 'not set')
-        || '; kubectl logs deployment/greeter shows what the controller did'
-      FROM all_objects WHERE key = '/registry/configmaps/default/hello'
+      SELECT iif(count(*), 'it has an owner, but the controller must set it to the Greeting',
+        'it has no owner; kubectl logs deployment/greeter shows what the controller did')
+      FROM owner WHERE key = '/registry/configmaps/default/hello'
     hints:
       - Look at `kubectl get pods -o yaml`. How does the controller's own pod name the ReplicaSet that owns it?
       - >
@@ -31,7 +31,7 @@ checks:
       WHERE object = 'configmaps/default/heron' AND change = 'deleted' AND user LIKE '%garbage-collector'
         AND EXISTS (SELECT 1 FROM history WHERE object = 'greetings/default/heron' AND change = 'deleted')
     sees: |
-      SELECT 'deleted: ' || coalesce(group_concat(object || ' by ' || user, ', '), 'neither object')
+      SELECT coalesce(group_concat(user || ' deleted ' || object, ', '), 'neither object was deleted')
       FROM history WHERE object IN ('configmaps/default/heron', 'greetings/default/heron') AND change = 'deleted'
     hints:
       - Did the ConfigMap `heron` exist, with an owner reference, when you deleted its Greeting?
@@ -86,7 +86,7 @@ wrong:
     red: the controller makes the Greeting hello own its ConfigMap
 
 debrief: >
-  Your controller has no code to delete anything, and no permission to. It recorded an owner, and the garbage collector
-  treated your new kind like any built-in one.
+  A controller can leave cleanup to Kubernetes by recording an owner. Yours has no code to delete anything: the garbage
+  collector treats your new kind like any built-in one.
 
 can: You can add a kind to the API, and write a controller that gives it behavior.

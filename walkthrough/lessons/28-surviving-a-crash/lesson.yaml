@@ -33,10 +33,9 @@ checks:
         SELECT max(mod_revision) FROM kv
         WHERE key LIKE '/registry/pods/default/provisioner-%' AND value LIKE '%"exitCode":3,%')
     sees: |
-      SELECT 'created: ' || coalesce(group_concat(printf('%s by %s at revision %d', resource, user, revision), ', '),
-          'nothing') || '; last crash: ' || coalesce((SELECT 'revision ' || max(mod_revision) FROM kv
-          WHERE key LIKE '/registry/pods/default/provisioner-%' AND value LIKE '%"exitCode":3,%'), 'none')
-      FROM why WHERE key IN ('/registry/secrets/default/heron', '/registry/configmaps/default/heron') AND step = 0
+      SELECT printf(iif(count(*) < 2, 'it has created %d of the 2 objects', 'it did not crash'), count(*)) FROM why
+      WHERE key IN ('/registry/secrets/default/heron', '/registry/configmaps/default/heron')
+        AND step = 0 AND user LIKE '%:provisioner'
     hints:
       - Apply `heron.yaml`, and watch `kubectl get pods,secrets,configmaps`. Is the pod waiting to restart?
       - Swapping the two writes only moves the bug. The function must work whichever of the objects exists.
@@ -90,7 +89,7 @@ wrong:
     red: the controller completed shop, which has its original Secret
 
 debrief: >
-  Your controller still crashes after every write, and now that only slows it down. To review a controller, stop after
-  each write and ask what a new process would do with the objects that it finds.
+  A controller must be able to continue after any of its writes. Yours still crashes, but that only slows it down. To
+  review one, imagine a restart after each write.
 
 can: You can write a controller that finishes its work after a crash.
