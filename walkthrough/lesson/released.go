@@ -60,6 +60,11 @@ var releasedIdentities = map[string]string{
 // leaves every saved position valid, and every right answer right.
 var corrections = map[string]string{
 	"9bd3557b47a028832a7497d4e9e2d8cc": "ccfcec5425e243432f864cf2959f689b", // 1 rejects a CronJob
+	"27ceb37b8cd80a201918172159c28d50": "77e6e2621b34b0d8157e3f2d66283484", // 9 ignores a line break in an answer
+	"d67f01047350a9d165d837952afc6a28": "21b8438a8f82222e3816a96c2f0ffe12", // 12 ignores a line break in an answer
+	"a23916c23aed519a3e9941e6889735f4": "aed6bce1091e28dccb3db1192d38b4f7", // 15 reads the roles before it tries
+	"43d6e9bb5e51a1f13eb2514eb7ee6a7b": "91dde44f90fa92b05a999110378ca8f5", // 16 ignores a line break in an answer
+	"dc71f3b4591e5a422ccda4852bfe17eb": "27e4c4973277ca2e387f487626fd7620", // 19 rejects a probe of another pod
 	"67bfed38173ecb3445bfd615021e0aa4": "472cbae8aeb4bbb2721c04f38fc626cd", // 10 ends a step with generations
 	"366a159c394d6ce205c1259ec83ff5a0": "27e4c4973277ca2e387f487626fd7620", // 19 rejects a probe that cannot start
 	"bc2b79240fe1eb04f41bc89936a3e93a": "47336c945478203704cb1c761a2cde26", // 23 ends a step with the HPA's behavior

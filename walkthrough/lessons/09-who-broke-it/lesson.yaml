@@ -42,15 +42,16 @@ checks:
   - fact: revision is one at which radio was terminating or deleted
     sql: |
       SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'revision' AND trim(entry.value) IN (
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'revision'
+        AND trim(entry.value, char(32, 10, 13)) IN (
         SELECT CAST(mod_revision AS TEXT) FROM kv WHERE key = '/registry/pods/default/radio'
           AND (version = 0 OR json_extract(value, '$.metadata.deletionTimestamp') IS NOT NULL))
     sees: |
-      SELECT 'you answered ' || entry.value || coalesce(', a write to ' || (SELECT object FROM history WHERE revision = trim(entry.value)), '')
-      FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'revision'
-      UNION ALL SELECT 'the key revision is missing; keys are case-sensitive' FROM live
-      WHERE key = '/registry/configmaps/default/answer'
+      SELECT coalesce('you answered ' || answer
+          || coalesce(', a write to ' || (SELECT object FROM history WHERE revision = trim(answer)), ''),
+        'the key revision is missing; keys are case-sensitive')
+      FROM (SELECT json_extract(json, '$.data.revision') AS answer FROM all_objects
+        WHERE key = '/registry/configmaps/default/answer')
     hints:
       - "`kuberow history` also works for a pod that no longer exists."
       - Create the ConfigMap with one `--from-literal=KEY=VALUE` per key. `kubectl edit` can correct it later.
@@ -58,15 +59,16 @@ checks:
   - fact: cause is the revision of the command that led to it
     sql: |
       SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'cause' AND trim(entry.value) = (
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'cause'
+        AND trim(entry.value, char(32, 10, 13)) = (
         SELECT CAST(origin AS TEXT) FROM request JOIN kv AS last ON last.request_id = request.id
         WHERE last.key = '/registry/pods/default/radio' AND last.version = 0 ORDER BY last.id LIMIT 1)
     sees: |
-      SELECT 'you answered ' || entry.value || coalesce(', a write by ' || (SELECT coalesce(command, agent) FROM history WHERE revision = trim(entry.value)), '')
-      FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'cause'
-      UNION ALL SELECT 'the key cause is missing; keys are case-sensitive' FROM live
-      WHERE key = '/registry/configmaps/default/answer'
+      SELECT coalesce('you answered ' || answer || coalesce(', a write by '
+          || (SELECT coalesce(command, agent) FROM history WHERE revision = trim(answer)), ''),
+        'the key cause is missing; keys are case-sensitive')
+      FROM (SELECT json_extract(json, '$.data.cause') AS answer FROM all_objects
+        WHERE key = '/registry/configmaps/default/answer')
     hints:
       - A controller deleted `radio`. What was it reacting to?
       - "`kuberow why pod/radio` follows the causes back to a command."
@@ -74,14 +76,15 @@ checks:
   - fact: who is the user who ran that command
     sql: |
       SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'who' AND lower(trim(entry.value)) = (
+      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'who'
+        AND lower(trim(entry.value, char(32, 10, 13))) = (
         SELECT asked.user FROM kv AS last JOIN request ON last.request_id = request.id JOIN request AS asked ON asked.revision = request.origin
         WHERE last.key = '/registry/pods/default/radio' AND last.version = 0 ORDER BY last.id LIMIT 1)
     sees: |
-      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/answer' AND entry.key = 'who'
-      UNION ALL SELECT 'the key who is missing; keys are case-sensitive' FROM live
-      WHERE key = '/registry/configmaps/default/answer'
+      SELECT coalesce('you answered ' || answer,
+        'the key who is missing; keys are case-sensitive')
+      FROM (SELECT json_extract(json, '$.data.who') AS answer FROM all_objects
+        WHERE key = '/registry/configmaps/default/answer')
     hints:
       - The last user to touch the pod isn't necessarily responsible.
       - The last line of `kuberow why pod/radio` names the user.
@@ -90,10 +93,10 @@ solve:
   - |
     kuberow why pod/radio
     kubectl create configmap answer --from-literal=revision=EVICTED --from-literal=cause=TAINT --from-literal=who=CULPRIT
-  # Corrects a first answer, using SQL.
+  # Corrects a first answer, using SQL. A line break does not matter.
   - |
     kubectl create configmap answer --from-literal=revision=1 --from-literal=cause=REMOVED --from-literal=who=ben
-    kuberow sql "INSERT INTO proposal (key, patch) VALUES ('/registry/configmaps/default/answer', '{\"data\":{\"revision\":\"REMOVED\",\"cause\":\"TAINT\",\"who\":\"CULPRIT\"}}')"
+    kuberow sql "INSERT INTO proposal (key, patch) VALUES ('/registry/configmaps/default/answer', '{\"data\":{\"revision\":\"REMOVED\",\"cause\":\"TAINT\\n\",\"who\":\"CULPRIT\"}}')"
 
 wrong:
   # Stops at the controller's write.
@@ -104,7 +107,7 @@ wrong:
     red: who is the user who ran that command
 
 debrief: >-
-  That command put a NoExecute taint on a node, which evicts its pods. Run `kuberow ripple TAINT` to see the full
-  effect. The pods of `shop` were replaced, but `radio` had no ReplicaSet to replace it.
+  A command can destroy an object that it never names. This one marked a node with a `NoExecute` taint, so a controller
+  evicted the node's pods. `kuberow ripple TAINT` shows the full effect.
 
 can: You can now trace a change back to the user and the command that caused it.

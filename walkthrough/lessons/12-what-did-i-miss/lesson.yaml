@@ -36,12 +36,13 @@ checks:
   - fact: the key added has the number of ADDED events
     sql: |
       SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'added' AND trim(entry.value) = 'CREATIONS'
-    sees: |
-      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
       WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'added'
-      UNION ALL SELECT 'the key added is missing; keys are case-sensitive' FROM live
-      WHERE key = '/registry/configmaps/default/missed'
+        AND trim(entry.value, char(32, 10, 13)) = 'CREATIONS'
+    sees: |
+      SELECT coalesce('you answered ' || answer,
+        'the key added is missing; keys are case-sensitive')
+      FROM (SELECT json_extract(json, '$.data.added') AS answer FROM all_objects
+        WHERE key = '/registry/configmaps/default/missed')
     hints:
       - Replay the watch with `-n attic`, or query `kv`. Which column determines the type of an event?
       - In SQL, `sum(version = 1)` counts the ADDED events. The keys start with `/registry/configmaps/attic/`.
@@ -49,24 +50,26 @@ checks:
   - fact: the key modified has the number of MODIFIED events
     sql: |
       SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'modified' AND trim(entry.value) = 'UPDATES'
-    sees: |
-      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
       WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'modified'
-      UNION ALL SELECT 'the key modified is missing; keys are case-sensitive' FROM live
-      WHERE key = '/registry/configmaps/default/missed'
+        AND trim(entry.value, char(32, 10, 13)) = 'UPDATES'
+    sees: |
+      SELECT coalesce('you answered ' || answer,
+        'the key modified is missing; keys are case-sensitive')
+      FROM (SELECT json_extract(json, '$.data.modified') AS answer FROM all_objects
+        WHERE key = '/registry/configmaps/default/missed')
     hints:
       - Count events, not objects. Some ConfigMaps were modified twice.
 
   - fact: the key deleted has the number of DELETED events
     sql: |
       SELECT entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
-      WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'deleted' AND trim(entry.value) = 'DELETIONS'
-    sees: |
-      SELECT 'you answered ' || entry.value FROM live JOIN kv USING (id) JOIN json_each(kv.value, '$.data') AS entry
       WHERE live.key = '/registry/configmaps/default/missed' AND entry.key = 'deleted'
-      UNION ALL SELECT 'the key deleted is missing; keys are case-sensitive' FROM live
-      WHERE key = '/registry/configmaps/default/missed'
+        AND trim(entry.value, char(32, 10, 13)) = 'DELETIONS'
+    sees: |
+      SELECT coalesce('you answered ' || answer,
+        'the key deleted is missing; keys are case-sensitive')
+      FROM (SELECT json_extract(json, '$.data.deleted') AS answer FROM all_objects
+        WHERE key = '/registry/configmaps/default/missed')
     hints:
       - A ConfigMap that exists now may have been deleted and recreated. A list can't show that, but a watch can.
 
@@ -75,9 +78,12 @@ solve:
     kuberow sql "SELECT sum(version = 1), sum(version > 1), sum(version = 0) FROM kv
       WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 71"
     kubectl create configmap missed --from-literal=added=CREATIONS --from-literal=modified=UPDATES --from-literal=deleted=DELETIONS
+  # A count from a file ends in a line break.
   - |
     kuberow compact
-    kubectl create configmap missed --from-literal=added=CREATIONS --from-literal=modified=UPDATES --from-literal=deleted=DELETIONS
+    write added 'CREATIONS
+    '
+    kubectl create configmap missed --from-file=added --from-literal=modified=UPDATES --from-literal=deleted=DELETIONS
   # Counts and answers in one statement.
   - >
     kuberow sql "INSERT INTO proposal (key, value) SELECT '/registry/configmaps/default/missed', json_object(
@@ -93,7 +99,7 @@ wrong:
     red: the key deleted has the number of DELETED events
 
 debrief: >-
-  Now run `kuberow diff 71 --kind configmaps`. That net difference is all that the controller could learn after a
-  compaction, and it must be enough to reconcile.
+  A watch replays every change, but a new list shows only the end result. To see how much less that is, run
+  `kuberow diff 71 --kind configmaps`.
 
 can: You can now explain how controllers list, watch and recover from 410 Gone.

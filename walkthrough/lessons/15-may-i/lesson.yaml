@@ -16,8 +16,8 @@ checks:
       WHERE live.key LIKE '/registry/pods/default/monitor-%' AND status = 'Running'
         AND value ->> '$.spec.serviceAccountName' = 'monitor'
     sees: |
-      SELECT 'that service account does not exist'
-      WHERE NOT EXISTS (SELECT * FROM serviceaccounts WHERE namespace = 'default' AND name = 'monitor')
+      SELECT iif(count(*), 'no running pod uses that account', 'that service account does not exist')
+      FROM serviceaccounts WHERE namespace = 'default' AND name = 'monitor'
     hints:
       - Create the service account first. The API server rejects a pod that names a missing one.
       - In `monitor.yaml`, set `serviceAccountName` next to `containers`, and apply the file.
@@ -27,10 +27,16 @@ checks:
       SELECT name FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS subject
       WHERE resource IN ('rolebindings', 'clusterrolebindings') AND name NOT LIKE 'system:%'
         AND subject.value LIKE '%serviceaccount%'
+      -- Not regraded:
+      AND EXISTS ( -- or the student would see the script's JSON
+        SELECT * FROM rbac_permissions AS p, all_containers AS c WHERE c.key = '/registry/deployments/default/monitor'
+          AND subject IN ('system:serviceaccount:default:' || coalesce(service_account, 'default'),
+            'system:serviceaccounts', 'system:serviceaccounts:default', 'system:authenticated')
+          AND verb IN ('list', '*') AND p.resource IN ('pods', '*') AND p.namespace IN ('default', '*'))
     run: kubectl exec deployment/monitor -- sh /app/list-pods
     sees: |
-      SELECT 'bound service accounts: ' || coalesce(group_concat(subject || ' to ' || role, ', '), 'none')
-      FROM role_subjects WHERE subject GLOB 'system:serviceaccount:default:*'
+      SELECT 'its account, ' || coalesce(service_account, 'default') || ', needs the verb list on pods'
+      FROM all_containers WHERE key = '/registry/deployments/default/monitor'
     hints:
       - A permission takes two objects. Which one says what is allowed, and which says for whom?
       - See `kubectl create role --help`, and `--serviceaccount` in `kubectl create rolebinding --help`.
@@ -55,23 +61,11 @@ checks:
       )
       SELECT 1 WHERE NOT EXISTS (SELECT * FROM excess)
     sees: |
-      WITH bound(namespace, kind, role) AS (
-        SELECT live.namespace, kv.value ->> '$.roleRef.kind', kv.value ->> '$.roleRef.name'
-        FROM live JOIN kv USING (id), json_each(kv.value, '$.subjects') AS subject
-        WHERE resource IN ('rolebindings', 'clusterrolebindings') AND live.name NOT LIKE 'system:%'
-          AND (subject.value ->> 'kind' = 'ServiceAccount' AND subject.value ->> 'name' = 'monitor'
-            OR subject.value ->> 'name' IN ('system:serviceaccount:default:monitor', 'system:authenticated',
-              'system:serviceaccounts', 'system:serviceaccounts:default'))
-      ), excess(namespace, verb, resource) AS (
-        SELECT bound.namespace, verb.value, target.value
-        FROM bound JOIN live ON live.name = role AND live.resource = lower(kind) || 's'
-          AND live.namespace IN ('', bound.namespace)
-        JOIN kv USING (id), json_each(kv.value, '$.rules') AS rule,
-          json_each(rule.value, '$.verbs') AS verb, json_each(rule.value, '$.resources') AS target
-        WHERE NOT (bound.namespace = 'default' AND target.value = 'pods' AND verb.value IN ('get', 'list', 'watch'))
-      )
-      SELECT 'it can ' || verb || ' ' || resource || ' in ' || iif(namespace = '', 'all namespaces', namespace)
-      FROM excess
+      SELECT 'it can ' || verb || ' ' || resource || ' in ' || replace(namespace, '*', 'all namespaces')
+      FROM rbac_permissions
+      WHERE subject IN ('system:serviceaccount:default:monitor', 'system:authenticated', 'system:serviceaccounts',
+          'system:serviceaccounts:default') AND binding NOT LIKE 'system:%'
+        AND NOT (namespace = 'default' AND resource = 'pods' AND verb IN ('get', 'list', 'watch'))
     hints:
       - Run `kubectl auth can-i --list --as=system:serviceaccount:default:monitor`. What doesn't it need?
       - A ClusterRoleBinding applies in every namespace, and `view` covers far more than pods. Delete the excess.
@@ -84,9 +78,10 @@ checks:
     run: kubectl exec deployment/monitor -- id
     output: uid=[1-9]
     sees: |
-      SELECT 'the container''s securityContext is '
-        || coalesce(max(json ->> '$.spec.template.spec.containers[0].securityContext'), 'not set')
-      FROM all_objects WHERE key = '/registry/deployments/default/monitor'
+      SELECT CASE WHEN coalesce(run_as_user, 0) = 0 THEN 'it has no user other than root'
+        WHEN allow_privilege_escalation THEN 'it can escalate privileges'
+        WHEN NOT read_only_root_filesystem THEN 'its root filesystem is writable' END
+      FROM all_containers WHERE key = '/registry/deployments/default/monitor'
     hints:
       - The `securityContext` belongs in the container, next to `image`. This lesson showed two of the three fields.
       - "`kubectl explain pod.spec.containers.securityContext` lists the third."
@@ -172,7 +167,7 @@ wrong:
     red: the container is non-root, cannot escalate privileges and is read-only
 
 debrief: >-
-  The RoleBinding took effect immediately, because the API server checks every request. The service account and the
-  security context needed a new pod. An intruder in that container could now read pods, and little else.
+  A workload needs two limits: RBAC for what it may ask of the API, and a security context for what it may do in its
+  container. An intruder in `monitor` could now read pods, and little else.
 
 can: You can now give a workload its own identity, minimal permissions and a restricted container.

@@ -28,15 +28,19 @@ checks:
     hints:
       - What did you do before and after writing `left`? Which member did you send it to?
       - The leader may have changed. After partitioning, `kuberow raft status` shows which member is isolated.
+      - Use `kubectl create`. Most other commands read first, and so fail before they write.
 
   - fact: lost has the index and term of that entry
     sql: |
       SELECT idx FROM live JOIN kv USING (id) JOIN raft_overwritten AS gone
       WHERE live.key = '/registry/configmaps/default/lost'
-        AND trim(json_extract(value, '$.data.index')) = CAST(idx AS TEXT) AND trim(json_extract(value, '$.data.term')) = CAST(term AS TEXT)
+        AND trim(json_extract(value, '$.data.index'), char(32, 10, 13)) = CAST(idx AS TEXT)
+        AND trim(json_extract(value, '$.data.term'), char(32, 10, 13)) = CAST(term AS TEXT)
         AND gone.key = coalesce((SELECT key FROM raft_overwritten WHERE key = '/registry/configmaps/default/heron'), gone.key)
     sees: |
-      SELECT 'lost contains ' || json_extract(value, '$.data') FROM live JOIN kv USING (id) WHERE live.key = '/registry/configmaps/default/lost'
+      SELECT printf('you answered index %s and term %s', coalesce(json_extract(value, '$.data.index'), '(missing)'),
+        coalesce(json_extract(value, '$.data.term'), '(missing)'))
+      FROM live JOIN kv USING (id) WHERE live.key = '/registry/configmaps/default/lost'
     hints:
       - Only the isolated member's database has the entry in `raft_overwritten`.
       - Use the columns `idx` and `term`. `by_term` belongs to the entry that replaced it.
@@ -47,14 +51,14 @@ solve:
     kubectl create configmap heron --kubeconfig .kuberow/ISOLATED/kubeconfig
     kuberow raft heal
     kubectl create configmap lost --from-literal=index=INDEX --from-literal=term=TERM
-  # Loses a deletion instead, and corrects a first answer.
+  # Loses a deletion instead, and corrects a first answer. A line break does not matter.
   - |
     kubectl create configmap heron
     kubectl create configmap lost --from-literal=index=7 --from-literal=term=7
     kuberow raft partition leader
     kubectl delete configmap heron --kubeconfig .kuberow/ISOLATED/kubeconfig
     kuberow raft heal
-    kubectl patch configmap lost -p '{"data":{"index":"INDEX","term":"TERM"}}'
+    kubectl patch configmap lost -p '{"data":{"index":"INDEX\n","term":"TERM"}}'
 
 wrong:
   # Gives the term of the replacement.
@@ -78,7 +82,7 @@ solution: >-
   index and term from `raft_overwritten` in that member's database. Substitute them for the words in capitals.
 
 debrief: >-
-  The write that you lost was never acknowledged, so Raft broke no promise. `lost` reached a quorum, and every future
-  leader will have it. `kuberow raft log configmaps/default` compares the three logs.
+  A write is safe only once a quorum has it. Yours was never acknowledged, so losing it broke no promise.
+  `kuberow raft log configmaps/default` compares the three logs.
 
 can: You can now explain quorum, and predict which writes survive a network partition.

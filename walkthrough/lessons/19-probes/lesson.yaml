@@ -62,11 +62,22 @@ checks:
           OR probe ->> '$.exec.command' LIKE '%curl%'), 0))
       -- Not regraded:
       AND min(coalesce(probe ->> '$.exec.command[0]', '') NOT LIKE '% %')
+      AND NOT EXISTS ( -- it must not test another application
+        SELECT * FROM pod, (
+          SELECT name AS other FROM services WHERE name <> 'heron'
+          UNION ALL SELECT clusterip FROM services WHERE name <> 'heron'
+          UNION ALL SELECT ip FROM pods WHERE name NOT GLOB 'heron-*')
+        WHERE json_extract(probe, '$.httpGet.host') = other
+          OR replace(json_extract(probe, '$.exec.command'), '//', ' ') GLOB '*[" ]' || other || '[" :/.;]*')
     sees: |
-      SELECT coalesce('the probe is ' || max(json -> '$.livenessProbe')
-        || '; a pod must pass a fast HTTP probe for 15 seconds, and kuberow clock +1m skips the wait',
-        'it has no liveness probe')
-      FROM container_specs WHERE key = '/registry/deployments/default/heron'
+      SELECT CASE
+        WHEN probe IS NULL THEN 'it has no liveness probe'
+        WHEN seconds > 15 THEN 'the probe needs ' || seconds || ' seconds to fail'
+        WHEN json_extract(probe, '$.initialDelaySeconds') > 120 THEN 'the probe starts too late'
+        ELSE 'a pod must pass an HTTP probe of its own server for 15 seconds; kuberow clock +1m skips the wait' END
+      FROM (SELECT *, json_extract(probe, '$.periodSeconds') * json_extract(probe, '$.failureThreshold') AS seconds
+        FROM (SELECT json_extract(json, '$.livenessProbe') AS probe FROM container_specs
+          WHERE key = '/registry/deployments/default/heron'))
     hints:
       - If the server stopped responding after two minutes, which probe would notice, and how soon?
       - >
@@ -79,8 +90,7 @@ checks:
         AND replace(value ->> '$.spec.template.spec.containers[0].command[2]', ' ', '')
           LIKE '%' || char(10) || 'sleep60' || char(10) || 'execnginx%'
     sees: |
-      SELECT 'its command is ' || coalesce(max(json ->> '$.spec.template.spec.containers[0].command'), 'not set')
-      FROM all_objects WHERE key = '/registry/deployments/default/heron'
+      SELECT 'its command has changed'
     hints:
       - The `sleep 60` stands for work that a real application cannot skip. Is it still there?
       - Restore the command, and change only the probes.
@@ -134,6 +144,14 @@ wrong:
       kubectl apply -f heron.yaml
       kuberow clock +90s
     red: a liveness probe detects a hang within 15 seconds
+  # An outage of web would restart heron, and a hang of heron would not.
+  - type: |
+      edit heron.yaml 'httpGet: {path: /, port: 80}' 'exec: {command: [curl, -f, web]}'
+      edit heron.yaml 'livenessProbe:' 'startupProbe: {httpGet: {port: 80}, failureThreshold: 12}
+                livenessProbe:'
+      kubectl apply -f heron.yaml
+      kuberow clock +2m
+    red: a liveness probe detects a hang within 15 seconds
   # The probe has not failed yet, but it will.
   - type: |
       edit heron.yaml 'httpGet: {path: /, port: 80}' 'exec: {command: [curl, "localhost:8080"]}
@@ -146,7 +164,7 @@ wrong:
     red: a liveness probe detects a hang within 15 seconds
 
 debrief: >
-  The application was never broken; its liveness probe kept killing it. Because the pod now becomes ready only when it
-  can respond, future rolling updates will also keep the old pod until the new one has started.
+  A restart loop can be the probe's fault. This application was never broken: its liveness probe kept killing it. Allow
+  extra time at startup only, and you still catch a later hang quickly.
 
 can: You can choose the right probe, and recognize a restart loop that a probe causes.
