@@ -184,6 +184,28 @@ steps: [{name: get, run: kubectl exec client -- wget -qO- -T 5 web:80}]
 			app(8123, prepare+"readinessProbe: {httpGet: {port: http, path: /up}}"), "-", "status 404",
 		},
 		"prepared, and another port": {app(8050, prepare), "-?", "listens on port 8123"},
-		"never started":              {app(8123, "command: [sleep, infinity]"), "-", ""},
+		"never started": {app(8123, "command: [sleep, infinity], readinessProbe: {tcpSocket: {port: 8123}}"),
+			"-", "has not started the server"},
+		"prepared, and a probe of another port": {
+			app(8123, prepare+"readinessProbe: {tcpSocket: {port: 8050}}"), "-?", "readinessProbe is " + fact,
+		},
+	})
+}
+
+func TestFeedbackForAnIngress(t *testing.T) {
+	l := labOf(t, "kubectl run client --image=busybox:1.37 -- sleep infinity", `
+manifests: true
+names: {ADDRESS: SELECT address FROM ingresses}
+steps: [{name: get, run: "kubectl exec client -- wget -qO- -T 5 --header 'Host: shop.test' ADDRESS/home"}]
+`, `SELECT 'responds' AS criterion, 1 AS points, status = 0 AS passed FROM lab_steps WHERE name = 'get'`)
+	with := func(path string, edits ...string) tree {
+		return tree{"app.yaml": shopAnswer(t, edits...) + `
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: shop}, spec: {rules: [{http: {
+  paths: [{path: ` + path + `, pathType: Prefix, backend: {service: {name: web, port: {number: 8080}}}}]}}]}}`}
+	}
+	expectGrades(t, l, map[string]gradeCase{
+		"no rule":    {with("/other"), "-", `404, because no Ingress rule matches host "shop.test" and path "/home"`},
+		"no rewrite": {with("/home"), "-", "404, because the proxy passed it to Service shop/web with the path /home,"},
+		"wrong port": {with("/", "targetPort: 80", "targetPort: 81"), "-", "502, because the proxy could not connect"},
 	})
 }

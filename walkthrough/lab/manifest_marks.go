@@ -62,6 +62,7 @@ func (t *planTrial) review(ctx context.Context, task *manifestTask, l *Lab, set 
 		return err
 	}
 	r.diagnose(ctx)
+	r.reportProxiedErrors()
 	if err := r.markSuppositions(ctx); err != nil {
 		return err
 	}

@@ -1,6 +1,6 @@
 package lab
 
-// What a lab says about an image's ports overrides a manifest's containerPort, but the lab may be wrong.
+// Why a request or a probe failed, where the lab's images or the simulator know more than diagnose.
 
 import (
 	"context"
@@ -42,6 +42,10 @@ func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Findi
 		refused[closedPort{g.Image, int(g.Port)}] = true
 	}
 	unexplained := maps.Clone(refused)
+	waiting, err := r.reportWaitingCommands(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var kept []diagnose.Finding
 	for _, f := range causes {
 		var uses []struct {
@@ -55,19 +59,19 @@ func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Findi
 			}
 		}
 		var facts []string
-		listens := false
+		isContradicted := false
 		for _, u := range uses {
 			switch d := r.lab.Images.Find(u.Image); {
 			case d == nil:
 			case slices.Contains(d.Ports, u.Port):
-				listens = true
+				isContradicted = isContradicted || isTarget || slices.Contains(waiting, u.Image)
 			case isTarget || refused[u.closedPort]:
 				facts = append(facts, fmt.Sprintf("The %s is %d, but %s %s.", u.Field, u.Port, u.Image, d.Listens()))
 				f.Cause = strings.Join(facts, " ")
 				delete(unexplained, u.closedPort)
 			}
 		}
-		if !isTarget || !listens {
+		if !isContradicted {
 			kept = append(kept, f)
 		}
 	}
@@ -77,6 +81,39 @@ func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Findi
 		r.findings = append(r.findings, manifests.NewFinding(manifests.Failing, c.Image, message))
 	}
 	return kept, nil
+}
+
+// reportWaitingCommands reports the described images whose command runs, but has not come to the image's own program.
+func (r *review) reportWaitingCommands(ctx context.Context) (images []string, err error) {
+	if len(r.lab.Images) == 0 {
+		return nil, nil
+	}
+	err = r.db.SelectContext(ctx, &images, `SELECT DISTINCT c.json ->> 'image'
+		FROM container_specs AS c JOIN all_objects AS pod USING (key), json_each(pod.json, '$.status.containerStatuses')
+		WHERE c.kind = 'Pod' AND c.json -> 'command' IS NOT NULL AND value ->> 'name' = container
+			AND value -> '$.state.running' IS NOT NULL AND pod.key IN (`+createdSQL+`)`)
+	started := r.guesses.where(imagemodel.GuessedProgram, imagemodel.GuessedFiles)
+	images = slices.DeleteFunc(images, func(image string) bool {
+		hasImage := func(g imagemodel.Guess) bool { return g.Image == image }
+		return r.lab.Images.Find(image) == nil || slices.ContainsFunc(started, hasImage)
+	})
+	for _, image := range images {
+		const message = "The container's command has not started the server. It may still be waiting for something."
+		r.findings = append(r.findings, manifests.NewFinding(manifests.Failing, image, message))
+	}
+	return images, err
+}
+
+// reportProxiedErrors says where the error came from, if a failed criterion reads a request to an Ingress.
+func (r *review) reportProxiedErrors() {
+	for i := range r.steps {
+		readsStep := func(result Result) bool { return isFailed(result) && r.reads(result, i) }
+		for _, g := range r.guesses.during(i) {
+			if g.Kind == imagemodel.ProxiedError && slices.ContainsFunc(r.results, readsStep) {
+				r.findings = append(r.findings, manifests.NewFinding(manifests.Failing, "request for "+g.Path, g.What))
+			}
+		}
+	}
 }
 
 // doubtedImages returns the lab's images for which most of a class declares other ports.

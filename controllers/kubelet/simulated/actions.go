@@ -131,7 +131,7 @@ func (a *action) finish(err error, steady bool) {
 		return
 	}
 	c := a.container
-	stated := c.isDescribed() && len(a.Command) == 0
+	stated := c.image.Description != nil && len(a.Command) == 0
 	if err != nil && !c.image.Known && !stated && c.running() {
 		a.assume("the image " + c.Image) // the real image may have the file or server that is missing here
 		return

@@ -39,10 +39,10 @@ func (c *container) entrypointArgument() string {
 	return spec.Args[0]
 }
 
-// isDescribed reports whether the container runs the server that a lab describes. A command runs first, and the server
-// takes over when that reaches a program of the image, which the simulator cannot run.
+// isDescribed reports whether the container starts with the server that a lab describes. Otherwise its command runs,
+// and the server takes over when that reaches a program of the image, which the simulator cannot run.
 func (c *container) isDescribed() bool {
-	return c.image.Description != nil && (c.replaced || len(c.spec().Command)+len(c.spec().Args) == 0)
+	return c.image.Description != nil && len(c.spec().Command)+len(c.spec().Args) == 0
 }
 
 // run creates the container's files and starts its command. After an error, the container has exited.

@@ -85,6 +85,7 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 		"stated refusal": {shop, 80, "/", "refused", []imagemodel.GuessKind{imagemodel.StatedClosedPort}},
 		"omitted path":   {shop, 8080, "/new", "simulated response", response},
 		"arguments":      {withFlag, 80, "/", "simulated response", unknownFlag},
+		"port not named": {withFlag, 81, "/", "refused", append(unknownFlag[:2:2], imagemodel.StatedClosedPort, closed[1])},
 		"placeholder":    {other, 80, "/", "simulated response", open},
 		"guessed ports":  {other, 81, "/", "refused", closed},
 		"known image":    {corev1.Container{Image: "nginx"}, 80, "/", "Welcome to nginx", nil},

@@ -3,11 +3,13 @@ package simulated
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/netip"
 	"strings"
 	"time"
+	"unicode"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -26,6 +28,7 @@ var _ netmodel.Runtime = (*Runtime)(nil)
 func (r *Runtime) AttachNetwork(host netmodel.Host) {
 	config := network.Config{
 		Model: host.Model, Pods: r.ips, API: r.config.API, Kubelet: r.kubeletListener, Hints: r.config.Hints,
+		OnProxiedError: r.config.Guessed,
 	}
 	if r.config.Turn != nil {
 		config.Outside = r.queueCall
@@ -91,12 +94,23 @@ func placeholderPorts(c *corev1.Container) (ports []uint16) {
 }
 
 // placeholder returns a program that answers on the container's declared ports, or on all if it declares none.
-// Those that a lab describes get the described responses. A command may have opened the others.
+// A described image has its described ports, and perhaps those that the container declares or its command names.
 func (c *container) placeholder() kernel.Program {
 	ports := placeholderPorts(c.spec())
+	if d := c.image.Description; d != nil {
+		isSeparator := func(r rune) bool { return !unicode.IsDigit(r) }
+		for _, number := range strings.FieldsFunc(fmt.Sprint(c.spec().Command, c.spec().Args), isSeparator) {
+			if port, err := network.ParsePort(number); err == nil {
+				ports = append(ports, port)
+			}
+		}
+	}
 	return func(p *kernel.Process) int {
 		if d := c.image.Description; d != nil {
 			servers.ListenAsDescribed(p, d, true)
+			if ports == nil {
+				return p.Linger(kernel.Forever)
+			}
 		}
 		if addons.Of(c.Image) == addons.IngressNginx {
 			network.ListenAsIngress(p)

@@ -19,8 +19,13 @@ const (
 	GuessedFiles
 	// GuessedUnknownHost is a name or address that leads nowhere in the cluster, but may exist outside it.
 	GuessedUnknownHost
-	// StatedClosedPort is a connection that a described image refused. It is no guess, but it explains a failure.
+
+	// The remaining kinds are no guesses, but explain a failure.
+
+	// StatedClosedPort is a connection that a described image refused.
 	StatedClosedPort
+	// ProxiedError is an error response of the proxy for Ingresses and Gateways. What says where it came from.
+	ProxiedError
 )
 
 // A Guess is a result that the real container might not have had. What a Description states is

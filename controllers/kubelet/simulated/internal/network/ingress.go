@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/internal/base/imagemodel"
 	"kuberow/internal/network/netmodel"
 )
 
@@ -33,7 +34,14 @@ func (n *Network) serveIngress(r *Request) Response {
 		Entry: entry, Client: r.Conn.Remote.Addr(), ServerName: r.Conn.serverName,
 		Method: r.Method, Host: r.Host, URL: r.URL, Header: textproto.MIMEHeader(r.Header),
 	}, n.kernel.Now())
+	failed := func(status int, format string, args ...any) {
+		if report := n.config.OnProxiedError; report != nil && status >= http.StatusBadRequest {
+			what := fmt.Sprintf("It got %d, because ", status) + fmt.Sprintf(format, args...) + "."
+			report(imagemodel.Guess{Kind: imagemodel.ProxiedError, Path: r.Host + r.URL.Path, What: what})
+		}
+	}
 	if d.Status != 0 {
+		failed(d.Status, "%s", d.Reason)
 		response := ingressError(d.Status)
 		header := http.Header{}
 		d.EditResponse(textproto.MIMEHeader(header))
@@ -42,7 +50,9 @@ func (n *Network) serveIngress(r *Request) Response {
 	}
 	conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), d.Endpoint)
 	if err != nil {
-		return backendError(err, ingressDialTimeout)
+		response := backendError(err, ingressDialTimeout)
+		failed(response.Status, "the proxy could not connect to port %d of Service %s's pod", d.Endpoint.Port(), d.Service)
+		return response
 	}
 	conn.Timeout = ingressReadTimeout
 	conn.relayTo = r.Conn.peer
@@ -51,6 +61,8 @@ func (n *Network) serveIngress(r *Request) Response {
 		conn.Close()
 		return backendError(err, 0)
 	}
+	failed(reply.StatusCode, "the proxy passed it to Service %s with the path %s, and that is its pod's response",
+		d.Service, d.URL.Path)
 	d.EditResponse(textproto.MIMEHeader(reply.Header))
 	return Response{
 		Status: reply.StatusCode, Header: HeaderLines(reply.Header),
