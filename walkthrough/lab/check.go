@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"kuberow/walkthrough/internal/manifests"
 )
 
 // checkFile, in the data directory, is the packed lab if it offers a check.
@@ -28,14 +30,16 @@ func (l *Lab) hasPrivateQuery() bool {
 	return l.files["grade.sql"] != nil && !bytes.Equal(l.files["grade.sql"], l.checkQuery())
 }
 
-// hideAllBut hides the criteria that a student's check omits. The findings follow from failures, so it keeps only the
+// hideAllBut hides the criteria that a student's check omits. Causes are reported only after a failure, so it keeps the
 // check's.
 func (h *Handin) hideAllBut(check *Handin) {
 	for i, r := range h.Results {
 		isSame := func(visible Result) bool { return visible.Criterion == r.Criterion }
 		h.Results[i].hidden = !slices.ContainsFunc(check.Results, isSame)
 	}
-	h.Findings = check.Findings
+	isCause := func(f manifests.Finding) bool { return f.Type == manifests.Failing }
+	causes := slices.DeleteFunc(check.Findings, func(f manifests.Finding) bool { return !isCause(f) })
+	h.Findings = append(slices.DeleteFunc(h.Findings, isCause), causes...)
 }
 
 // checker returns the lab with the students' query in place of the teacher's.

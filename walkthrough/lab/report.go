@@ -72,8 +72,16 @@ func section(out io.Writer, title string, lines []string) {
 		fmt.Fprintf(out, "\n%s\n", plain(title, 0))
 	}
 	for _, line := range lines {
-		fmt.Fprintf(out, "  %s\n", plain(line, 1000))
+		printLine(out, "  ", plain(line, 1000))
 	}
+}
+
+// printLine wraps a line only on a terminal, so that scripts can search for it.
+func printLine(out io.Writer, indent, line string) {
+	if s := screen.Of(out); s.Terminal {
+		line = strings.TrimLeft(screen.Wrap(line, indent+"  ", s.Width), " ")
+	}
+	fmt.Fprintln(out, indent+line)
 }
 
 func (h *Handin) label() string {
@@ -224,7 +232,7 @@ func (h *Handin) One(out io.Writer) {
 		fmt.Fprintf(out, "%s: %s of %s\n", plain(h.Student, 64), formatPoints(h.Score()), plural(h.maximum(), "point"))
 	}
 	for _, note := range slices.Concat(h.Notes, h.reviews()) {
-		fmt.Fprintf(out, "Note: %s\n", plain(note, 0))
+		printLine(out, "", "Note: "+plain(note, 0))
 	}
 	for _, line := range h.gradedBy() {
 		fmt.Fprintln(out, line)

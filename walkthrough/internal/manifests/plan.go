@@ -164,7 +164,7 @@ func (s *Set) Alternatives(p Plan, labWords []string) (all []Alternative) {
 		})
 	}
 	if single, user := p.onOneNode(); user != "" {
-		reason := "it passes if all pods share a node, as on minikube, which matters to " + user
+		reason := "it passes if all pods share a node, as on minikube; this cluster has three, so check " + user
 		all = append(all, Alternative{Plan: single, Reason: reason})
 	}
 	namespace, file := s.otherNamespace(labWords)

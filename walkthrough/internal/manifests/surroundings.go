@@ -65,8 +65,8 @@ func (p Plan) onOneNode() (_ Plan, users string) {
 		if o.GetKind() == "DaemonSet" {
 			return
 		}
-		if needsNode().MatchString(o.canonical()) {
-			refs = append(refs, o.ref())
+		if match := needsNode().FindStringSubmatch(o.canonical()); match != nil {
+			refs = append(refs, "the "+match[1]+" of "+o.ref())
 		}
 		if spec := field[map[string]any](o.pod(), "spec"); spec != nil {
 			delete(spec, "nodeName")

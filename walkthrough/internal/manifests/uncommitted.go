@@ -49,8 +49,10 @@ func (s *Set) Uncommitted(dir string) (differences []string, err error) {
 			differences = append(differences, name+" (deleted)")
 		case err != nil:
 			return nil, err
-		case !bytes.Equal(withUnixLines(now), withUnixLines(before)): // Git may convert line endings
+		case !bytes.Equal(withUnixLines(now), withUnixLines(before)):
 			differences = append(differences, name+" (changed)")
+		case !bytes.Equal(now, before) && !hasExtension(name, dataExtensions): // Git may convert them, as in a script
+			differences = append(differences, name+" (other line endings)")
 		}
 	}
 	return slices.Compact(differences), nil

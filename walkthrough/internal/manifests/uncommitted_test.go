@@ -82,6 +82,7 @@ func TestUncommittedFollowsWhatIsGraded(t *testing.T) {
 	dir := writeTree(t, tree{
 		".gitignore": ".env", "k/.env": "A=1", "k/kustomization.yaml": "secretGenerator: [{name: s, envs: [.env]}]",
 		"crlf.yaml": object("Pod", "a"), "emptied.yaml": object("Pod", "b"),
+		"s/kustomization.yaml": "configMapGenerator: [{name: c, files: [run.sh]}]", "s/run.sh": "true\n",
 		"packed.zip": zipped(t, tree{"p.yaml": object("Pod", "c")}),
 	})
 	if got := uncommitted(t, dir); got != nil {
@@ -92,10 +93,12 @@ func TestUncommittedFollowsWhatIsGraded(t *testing.T) {
 	runGit(t, dir, "commit", "--quiet", "--message=work")
 	for name, text := range (tree{
 		"crlf.yaml": strings.ReplaceAll(object("Pod", "a"), "\n", "\r\n"), "emptied.yaml": "# later",
+		"s/run.sh": "true\r\n",
 	}) {
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	if got, want := fmt.Sprint(uncommitted(t, dir)), "[emptied.yaml (changed) k/.env (ignored by Git)]"; got != want {
+	const want = "[emptied.yaml (changed) k/.env (ignored by Git) s/run.sh (other line endings)]"
+	if got := fmt.Sprint(uncommitted(t, dir)); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	must(t, os.RemoveAll(filepath.Join(dir, ".git", "objects")))
