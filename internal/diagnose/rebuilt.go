@@ -18,18 +18,10 @@ type image struct {
 	digest string // empty if it is unknown
 }
 
-func imageOf(pod *corev1.Pod, container string) (found image) {
-	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		if c.Name == container {
-			found.name = c.Image
-		}
-	}
-	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if c.Name == container {
-			found.source, found.digest, _ = strings.Cut(c.ImageID, "sha256:")
-		}
-	}
-	return found
+func imageOf(pod *corev1.Pod, container string) image {
+	r, _ := runOf(pod, container)
+	source, digest, _ := strings.Cut(r.status.ImageID, "sha256:")
+	return image{name: r.spec.Image, source: source, digest: digest}
 }
 
 // movedTag returns a sentence if the failing container has another image than it had under the same name in the pods

@@ -100,10 +100,11 @@ func (s *search) judgePods(ctx context.Context, revision int64, found sighting) 
 }
 
 // onlySeemedToWork reports whether a program failed soon after it became ready, with no write in between. A busy node
-// reports an exit late, so such a run does not show that the template was right.
+// reports an exit late, so such a run does not show that the template was right. A rebuilt image explains it better.
 func (s *search) onlySeemedToWork() bool {
 	isBrief := func(pod corev1.Pod) bool { return !readyFor(&pod, time.Unix(s.past.now, 0), shortestLife) }
-	return s.isOfProgram() && len(s.remaining()) == 0 && slices.ContainsFunc(s.workingPods, isBrief)
+	return s.isOfProgram() && len(s.remaining()) == 0 && slices.ContainsFunc(s.workingPods, isBrief) &&
+		s.movedTag() == ""
 }
 
 // judgeState draws the conclusion for a problem that follows from the objects as they are.
