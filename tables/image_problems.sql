@@ -21,7 +21,7 @@ SELECT 'image-pull' AS rule, c.key, reason AS symptom,
     WHEN error.value LIKE '%; to continue without it, %' THEN ': the registry is unavailable. To continue without it,'
       || {{rest error.value; 'to continue without it,'}} || '.'
     WHEN error.value LIKE '%pull access denied%' OR error.value LIKE '%401 Unauthorized'
-      THEN '. The registry denies access, so likely the name is wrong or the pod lacks valid imagePullSecrets.'
+      THEN ': the registry denies access. The name is likely wrong, or the pod lacks valid imagePullSecrets.'
     -- Other errors end in "not found" too, such as that for an image of another architecture.
     WHEN error.value LIKE printf('%%%s: not found%%', spec ->> '$.image') OR error.value LIKE '%:latest: not found%'
       OR error.value LIKE '%manifest unknown%' THEN ': the registry has no image with that name and tag.'

@@ -2,9 +2,12 @@ package diagnose
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"path"
 	"slices"
+
+	corev1 "k8s.io/api/core/v1"
 )
 
 // remaining returns the candidates that the checks have not ruled out.
@@ -17,7 +20,7 @@ func (s *search) remaining() []*candidate {
 		switch {
 		case c.Revision <= s.cleared, c.Revision > s.failing:
 		case i < born && !isDormant:
-		case c.Key == s.subject && c.Revision <= s.worked && rollsOut: // its template was seen to work
+		case c.Key == s.subject && c.Revision <= s.worked && rollsOut && !s.isUntried(c): // its template was seen to work
 		default:
 			remaining = append(remaining, c)
 		}
@@ -30,6 +33,17 @@ func (s *search) remaining() []*candidate {
 			return later.replaces(c) && later.Revision <= s.signs
 		})
 	})
+}
+
+// isUntried reports whether a write edited a pod, and the container that was seen to work had started before it.
+func (s *search) isUntried(c *candidate) bool {
+	var before corev1.Pod
+	if s.subject != s.Key || len(s.workingPods) == 0 || json.Unmarshal(c.Before, &before) != nil {
+		return false
+	}
+	was, existed := runOf(&before, s.facts.Container)
+	now, _ := runOf(&s.workingPods[0], s.facts.Container)
+	return existed && (now.status.State.Running == nil || now.status.ContainerID == was.status.ContainerID)
 }
 
 // conclude picks the write among the remaining candidates.

@@ -153,7 +153,7 @@ func crashGuesses() []guess {
 			crashed("exitCode: 137"), event("Pod/p", "FailedPostStartHook", "PostStartHook failed", "")),
 		ranBefore("It likely lacks a command that keeps running", "", crashed("exitCode: 0")),
 		ranBefore("A task that ends belongs in a Job", "command: [a]", crashed("exitCode: 0")),
-		ranBefore("so likely the name is wrong", "",
+		ranBefore("The name is likely wrong", "",
 			`state: {waiting: {reason: ErrImagePull, message: 401 Unauthorized}}`),
 	}
 }
@@ -325,6 +325,7 @@ func TestOtherProbesAreNoAlibi(t *testing.T) {
 	failing := pod(probe, "ready: false, "+running)
 	for name, earlier := range map[string]string{
 		"another probe": pod(`readinessProbe: {tcpSocket: {port: 81}}`, worked),
+		"another image": strings.Replace(pod(probe, worked), "image: app", "image: other", 1),
 		"another pod":   strings.Replace(pod(probe, worked), "name: p}", "name: p-2}", 1),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -397,15 +398,15 @@ func ruleTexts(t *testing.T) (texts []string) {
 	return texts
 }
 
-// sourceTexts returns the string literals of this package, except those that replace a contradicted guess.
+// sourceTexts returns the string literals of this package.
 func sourceTexts(t *testing.T) (texts []string) {
 	t.Helper()
 	names, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	isExempt := func(name string) bool { return strings.HasSuffix(name, "_test.go") || name == "alibis.go" }
-	for _, name := range slices.DeleteFunc(names, isExempt) {
+	isTest := func(name string) bool { return strings.HasSuffix(name, "_test.go") }
+	for _, name := range slices.DeleteFunc(names, isTest) {
 		source, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"path"
@@ -19,9 +20,8 @@ type run struct {
 	spec   corev1.Container
 	status corev1.ContainerStatus
 
-	created      int64     // the revision that created the pod
-	until        time.Time // when the version was replaced, or the cluster last observed
-	firstFailure time.Time // of its liveness probe in this pod; zero if no Event says
+	created int64     // the revision that created the pod
+	until   time.Time // when the version was replaced, or the cluster last observed
 }
 
 func runOf(pod *corev1.Pod, container string) (r run, exists bool) {
@@ -35,49 +35,54 @@ func runOf(pod *corev1.Pod, container string) (r run, exists bool) {
 	return run{pod: pod, spec: specs[i], status: statuses[j]}, true
 }
 
-// maxVersions bounds the search of a large workload's history. The newest versions are kept.
-const maxVersions = "2000"
+// lastLife returns how long a container's last finished run took, or 0.
+func lastLife(status corev1.ContainerStatus) time.Duration {
+	end := cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
+	if end == nil || end.StartedAt.Unix() <= 0 {
+		return 0
+	}
+	return end.FinishedAt.Sub(end.StartedAt.Time)
+}
 
-// selectPodVersions takes a prefix of the keys of pods, and a container's name.
+// selectPodVersions takes a prefix of the keys of pods. Of a long history, it keeps the newest versions.
 const selectPodVersions = `
 	SELECT v.key, v.value, v.create_revision AS created,
 		coalesce((SELECT at / 1000000000 FROM kv AS next CROSS JOIN request ON request.id = next.request_id
 			WHERE next.key = v.key AND next.mod_revision > v.mod_revision ORDER BY next.mod_revision),
-			(SELECT now FROM observed_clock)) AS until,
-		coalesce((SELECT min(unixepoch(e.value ->> 'firstTimestamp')) FROM kv AS e
-			WHERE instr(v.value, 'livenessProbe') AND e.mod_revision > v.create_revision
-				AND e.key BETWEEN '/registry/events/' || substr(v.key, 16) || '.'
-					AND '/registry/events/' || substr(v.key, 16) || '/'
-				AND instr(e.value, 'Liveness probe ') AND instr(e.value, '{' || ?2 || '}') AND json_valid(e.value)), 0)
-			AS failure
+			(SELECT now FROM observed_clock)) AS until
 	FROM json_each((SELECT json_group_array(id) FROM (
 			SELECT id FROM kv WHERE key BETWEEN ?1 AND ?1 || '~' AND instr(value, 'ontainerStatuses"')
-			ORDER BY +id DESC LIMIT ` + maxVersions + `))) AS chosen
-		CROSS JOIN kv AS v ON v.id = chosen.value`
+			ORDER BY +id DESC LIMIT 2000))) AS chosen
+		CROSS JOIN kv AS v ON v.id = chosen.value
+	ORDER BY v.id`
 
-// runsOf returns the runs of the failing container, in all pods of the subject.
+// runsOf returns the runs of the failing container, in all pods of the subject. After an edit of a pod, its status
+// still describes the old container, so each run has the spec that the container started with.
 func (r *reader) runsOf(ctx context.Context, q *inquiry) (runs []run, err error) {
 	var versions []struct {
-		Key                     string
-		Value                   []byte
-		Created, Until, Failure int64
+		Key            string
+		Value          []byte
+		Created, Until int64
 	}
-	err = r.query(ctx, &versions, selectPodVersions,
-		"/registry/pods/"+q.Namespace+"/"+q.namePrefix(), q.facts.Container)
+	err = r.query(ctx, &versions, selectPodVersions, "/registry/pods/"+q.Namespace+"/"+q.namePrefix())
+	startedWith := map[[2]int64]corev1.Container{}
 	for _, v := range versions {
 		var pod corev1.Pod
 		if json.Unmarshal(v.Value, &pod) != nil || v.Key != q.Key && !isPodOf(&pod, path.Base(q.subject)) {
 			continue
 		}
 		earlier, exists := runOf(&pod, q.facts.Container)
+		if !exists || earlier.status.State.Waiting != nil {
+			continue
+		}
+		attempt := [2]int64{v.Created, int64(earlier.status.RestartCount)}
+		if _, hasStarted := startedWith[attempt]; !hasStarted {
+			startedWith[attempt] = earlier.spec
+		}
+		earlier.spec = startedWith[attempt]
 		earlier.created = v.Created
 		earlier.until = time.Unix(v.Until, 0)
-		if v.Failure > 0 {
-			earlier.firstFailure = time.Unix(v.Failure, 0)
-		}
-		if exists {
-			runs = append(runs, earlier)
-		}
+		runs = append(runs, earlier)
 	}
 	return runs, err
 }

@@ -4,6 +4,7 @@ package diagnose
 // problem clears only the writes that came before a pod which got past the stage at which pods now fail.
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -39,11 +40,14 @@ func (q *inquiry) hasLasted(pod *corev1.Pod, now time.Time) bool {
 	return readyFor(pod, now, min(q.delay(), maxDelay))
 }
 
-// readyFor reports whether a pod has been ready for at least d, or has succeeded.
+// readyFor reports whether a pod has been ready for at least d with the containers that it has now, or has succeeded.
 func readyFor(pod *corev1.Pod, now time.Time, d time.Duration) bool {
 	ready := readyCondition(pod)
-	return pod.Status.Phase == corev1.PodSucceeded ||
-		ready.Status == corev1.ConditionTrue && now.Sub(ready.LastTransitionTime.Time) >= d
+	isNew := func(c corev1.ContainerStatus) bool {
+		return c.State.Running != nil && now.Sub(c.State.Running.StartedAt.Time) < d
+	}
+	return pod.Status.Phase == corev1.PodSucceeded || ready.Status == corev1.ConditionTrue &&
+		now.Sub(ready.LastTransitionTime.Time) >= d && !slices.ContainsFunc(pod.Status.ContainerStatuses, isNew)
 }
 
 // delay is how long a pod with the problem may appear to work: twice as long as the failing one did.
@@ -53,13 +57,9 @@ func (q *inquiry) delay() (longest time.Duration) {
 	}
 	unready := readyCondition(&q.pod).LastTransitionTime
 	for _, c := range slices.Concat(q.pod.Status.InitContainerStatuses, q.pod.Status.ContainerStatuses) {
-		run := c.State.Terminated
-		if run == nil {
-			run = c.LastTerminationState.Terminated
-		}
 		switch {
-		case q.area == "crash_problems" && run != nil && run.StartedAt.Unix() > 0:
-			longest = max(longest, run.FinishedAt.Sub(run.StartedAt.Time)+time.Second)
+		case q.area == "crash_problems" && cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated) != nil:
+			longest = max(longest, lastLife(c)+time.Second)
 		case q.Rule == "probe" && c.State.Running != nil:
 			longest = max(longest, unready.Sub(c.State.Running.StartedAt.Time))
 		}

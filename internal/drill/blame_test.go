@@ -17,11 +17,10 @@ import (
 // accusations has what a report may blame, and what a fault must then have touched: an object, a field or a file.
 var accusations = []struct{ report, touched string }{
 	{`(probe|path|port|command) is likely wrong`, `Probe`},
-	{`same probe has passed`, `ConfigMap|Secret|env|volume|command|image|Service|manifests`},
 	{`hook is likely wrong`, `lifecycle`},
 	{`likely misspelled|lacks a command`, `command|image|manifests`},
 	{`likely too low|short of memory`, `resources|LimitRange`},
-	{`likely the name is wrong|no image with that name`, `image|manifests`},
+	{`name is likely wrong|no image with that name`, `image|manifests`},
 	{`likely has the wrong port|no such Service\. It likely means`, `ConfigMap|env`},
 	{`targetPort is|wrong targetPort`, `targetPort`},
 	{`Service selects pods|selector likely`, `selector`},
