@@ -34,7 +34,8 @@ FROM deleting_objects AS d, json_each(d.json, '$.metadata.finalizers') AS f,
   json_each(json_array(iif(f.value = 'kubernetes.io/pvc-protection', (
     SELECT pod.name FROM all_objects AS pod
     WHERE {{within pod.key; pods; d.namespace}} AND instr(pod.json, '"claimName":' || json_quote(d.name))
-      AND pod.json ->> '$.metadata.deletionTimestamp' IS NULL), NULL))) AS user
+      AND pod.json ->> '$.metadata.deletionTimestamp' IS NULL
+    ORDER BY pod.json ->> '$.spec.nodeName' IS NULL), NULL))) AS user
 WHERE CASE f.value
   WHEN 'kubernetes.io/pvc-protection' THEN user.value IS NOT NULL AND overdue_seconds > 10
   WHEN 'kubernetes.io/pv-protection' THEN overdue_seconds > 10 AND (

@@ -77,7 +77,8 @@ SELECT 'target-port' AS rule, s.key, printf('port %d leads nowhere', p.port) AS 
     printf('The targetPort is %d, but the pods likely listen on %s.', target_port,
       (SELECT group_concat(port, ' and ') FROM listening_ports WHERE key = sample.value))) AS cause,
   json_set((SELECT json_object(s.key, '$.' || p.field || '.targetPort', s.key, '$.spec.selector',
-      workload_key, template || '.spec.containers[0].ports')
+      workload_key, template || '.spec.containers[0].ports',
+      workload_key, iif(typeof(target_port) = 'text', NULL, template || '.spec.containers[0].image'))
     FROM pod_workloads WHERE key = sample.value),
     {{identity 'port', target_port}}) AS suspects,
   'kubectl describe service ' || s.service AS command

@@ -25,7 +25,8 @@ SELECT * FROM problem_columns
 
 UNION ALL
 -- A Deployment has a condition while its pods are rejected. The other workloads have only an Event.
-SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods are ready', 'no pods') AS symptom,
+SELECT 'admission' AS rule, w.key, iif(ready >= desired AND updated < desired, 'the rollout cannot finish',
+    coalesce(ready || ' of ' || desired || ' pods are ready', 'no pods')) AS symptom,
   CASE
     -- The controller retries after a delay, so the error can outlast its repair.
     WHEN EXISTS (SELECT * FROM json_each('["resourcequotas", "limitranges", "serviceaccounts", "namespaces"]') AS r
@@ -71,7 +72,8 @@ SELECT 'admission' AS rule, w.key, coalesce(ready || ' of ' || desired || ' pods
     WHEN error.value GLOB '* limit*' OR error.value GLOB '*imum * usage per *'
       THEN json_object(w.key, template || '.spec.containers', '/registry/limitranges/' || namespace || '/', '$.spec',
         'only', 'resources')
-    WHEN error.value GLOB 'no PriorityClass *' THEN json_object(w.key, template || '.spec.priorityClassName')
+    WHEN error.value GLOB 'no PriorityClass *' THEN json_object(w.key, template || '.spec.priorityClassName',
+      '/registry/priorityclasses/' || {{upto {{rest error.value; 'with name '}}; ' '}}, '$.kind')
     ELSE '{}'
   END, '$.until', coalesce(rejection.value ->> '$[2]', rejection.value ->> '$[1]'), '$.resources', error.value,
     {{identity 'missing', iif(error.value GLOB '*serviceaccount * not found',

@@ -25,6 +25,8 @@ func (q *inquiry) matters(s suspect, v *version, d difference) bool {
 	switch {
 	case d.path.has("tolerations") && d.was == nil, d.path.has("taints", "unschedulable") && d.now == nil:
 		return false // it only allows more
+	case d.path.has("taints") && d.path.has(itemName(corev1.TaintNodeUnschedulable, 0)):
+		return false // it only repeats a cordon
 	case s.Path == "$.kind" && s.Key != q.subject:
 		return d.now == nil // the problem is that it is missing
 	case s.Key == "/registry/minions/" && d.path.has("labels"):
