@@ -32,7 +32,11 @@ func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]stri
 	if err != nil {
 		return nil, err
 	}
-	notes = append(append(notes, kinds...), programs...)
+	addresses, err := r.uncheckedAddresses(ctx, namespace, asked.Workload)
+	if err != nil {
+		return nil, err
+	}
+	notes = append(notes, slices.Concat(kinds, programs, addresses)...)
 	if r.networkError != nil {
 		notes = append(notes, "some connections, because the network model failed to "+r.networkError.Error())
 	}
@@ -110,11 +114,32 @@ func (r *reader) uncheckedPrograms(ctx context.Context, namespace, key string) (
 			AND (?2 IN ('', pod.key, workload_key) OR pod.key IN (SELECT pod_key FROM selector_matches WHERE key = ?2))
 			AND NOT instr((SELECT json FROM all_objects WHERE key = pod.key), '"containerID":"docker://')
 		ORDER BY 1`, "/registry/events/"+strings.TrimPrefix(namespace+"/", "*/"), key)
+	return noteOn("what the simulator did not run (see the NotSimulated Events) in ", names), err
+}
+
+// uncheckedAddresses names the ConfigMaps that a workload mounts, and the Secrets that it uses. workload_strings reads
+// neither. Without a workload's key, it covers the namespace.
+func (r *reader) uncheckedAddresses(ctx context.Context, namespace, workload string) ([]string, error) {
+	var names []string
+	err := r.query(ctx, &names, `
+		SELECT DISTINCT printf('%s/%s', lower(target_kind), target_name)
+			|| iif(w.namespace = 'default', '', ' in ' || w.namespace)
+		FROM top_workloads AS w CROSS JOIN object_references AS r
+			ON r.key = iif(instr(w.json, '"configMap"') OR instr(w.json, '"secret'), w.key, NULL)
+		WHERE w.key BETWEEN ?2 AND ?2 || iif(?2 = '', '~', '') AND ?1 IN ('*', w.namespace) AND target_exists IS NOT 0
+			AND (target_kind = 'Secret' AND field NOT GLOB '*imagePullSecrets*'
+				OR target_kind = 'ConfigMap' AND field GLOB '*volumes*' AND target_name <> 'kube-root-ca.crt')
+		ORDER BY 1`, namespace, workload)
+	return noteOn("mounted configuration files and the values of Secrets, such as the addresses in ", names), err
+}
+
+// noteOn returns a note that ends in a list, or none if the list is empty.
+func noteOn(subject string, names []string) []string {
 	if len(names) == 0 {
-		return nil, err
+		return nil
 	}
 	if more := len(names) - maxDetailLines; more > 0 {
 		names = append(names[:maxDetailLines], fmt.Sprintf("and %d more", more))
 	}
-	return []string{"what the simulator did not run (see the NotSimulated Events) in " + strings.Join(names, ", ")}, err
+	return []string{subject + strings.Join(names, ", ")}
 }
