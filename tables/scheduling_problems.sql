@@ -79,6 +79,7 @@ SELECT 'unschedulable' AS rule, p.key, 'Pending' AS symptom,
       'Insufficient', 'TEMPLATE.spec.containers',
       'Insufficient', 'TEMPLATE.spec.initContainers',
       'free ports', 'TEMPLATE.spec.containers',
+      'ReadWriteOncePod', 'TEMPLATE.spec.volumes',
       'crowded', '$.spec.replicas')) AS s
     WHERE instr(reasons.value || iif(crowded.value, ' crowded', ''), s.key)), '$.resources', reasons.value,
     {{identity 'reasons', (SELECT group_concat(ltrim({{upto r.value; ' {'}}, ' 0123456789'))
@@ -92,7 +93,8 @@ FROM unhealthy_pods AS p, json_each(p.json, '$.status.conditions') AS c,
     WHERE instr(reasons.value, words.value)))) AS crowded
 WHERE node IS NULL AND c.value ->> '$.reason' = 'Unschedulable'
   -- claim_problems explains claims. The pod is about to get room if pods make way for it, or a node has just joined.
-  AND reasons.value NOT LIKE '%persistentvolumeclaim%' AND reasons.value NOT LIKE '%volumes to bind%'
+  AND (reasons.value NOT LIKE '%persistentvolumeclaim%' OR instr(reasons.value, 'ReadWriteOncePod'))
+  AND reasons.value NOT LIKE '%volumes to bind%'
   AND p.json ->> '$.status.nominatedNodeName' IS NULL
   AND CASE
     -- A small workload with no terminating pod needs no search of the cluster.

@@ -8,9 +8,6 @@ import (
 	"strings"
 )
 
-// overdueSeconds is how long an object may start or be deleted before that is a finding, even without a cause.
-const overdueSeconds = 600
-
 // A group is the problems that have one cause.
 type group struct {
 	first    problem
@@ -69,6 +66,9 @@ func (r *reader) group(ctx context.Context, found *rows) (groups []*group, waiti
 		if g.first.origin, err = r.originOf(ctx, g.first); err != nil {
 			return nil, nil, err
 		}
+		if err := r.explainRollout(ctx, g, affected.headline(g.first.Symptom)); err != nil {
+			return nil, nil, err
+		}
 	}
 	groups = mergeByRoot(groups, affected)
 	explained := map[string]bool{}
@@ -79,7 +79,10 @@ func (r *reader) group(ctx context.Context, found *rows) (groups []*group, waiti
 		}
 	}
 	groups = mergeConsequences(groups, affected)
-	overdue, waiting := unexplained(found.effects, explained)
+	overdue, waiting, err := r.unexplained(ctx, found.effects, explained)
+	if err != nil {
+		return nil, nil, err
+	}
 	for _, g := range groupAlike(overdue, affected) {
 		g.symptoms = affected.spread(g.members)
 		groups = append(groups, g)
@@ -113,28 +116,4 @@ func groupAlike(problems []problem, affected dependents) (groups []*group) {
 		byCause[cause].members = append(byCause[cause].members, p.Symptom)
 	}
 	return groups
-}
-
-const unknownRule = "unknown"
-
-// unexplained divides the objects that do not work for no known reason into those that are overdue and the others.
-func unexplained(effects []effect, explained map[string]bool) (overdue []problem, waiting []Symptom) {
-	waiting = []Symptom{}
-	for _, e := range effects {
-		if !e.Seconds.Valid || explained[e.Key] {
-			continue
-		}
-		explained[e.Key] = true
-		if e.Seconds.Int64 < overdueSeconds {
-			waiting = append(waiting, e.Symptom)
-			continue
-		}
-		command := "kubectl describe " + e.Object()
-		if e.Namespace != "" && e.Namespace != "default" {
-			command += " -n " + e.Namespace
-		}
-		const cause = "Unknown. It has lasted for more than 10 minutes, and no rule explains it."
-		overdue = append(overdue, problem{Symptom: e.Symptom, Rule: unknownRule, Cause: cause, Command: command})
-	}
-	return overdue, waiting
 }

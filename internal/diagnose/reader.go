@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // A reader runs queries in one transaction.
@@ -24,6 +26,8 @@ type reader struct {
 	origins      map[[3]string]origin
 	keysByFolder map[string][]string
 	past         *past // nil until one needs it
+
+	scheduled map[schema.GroupResource][]runtime.Object // what the scheduler reads; nil until a rollout needs it
 }
 
 func newReader(ctx context.Context, tx *sqlx.Tx, logs bool) (*reader, error) {
