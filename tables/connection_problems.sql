@@ -4,7 +4,7 @@
 -- view: connection_problems
 
 -- workload_strings: one row per environment variable, argument and probe command of a workload that has pods.
--- It has the values in the spec and in ConfigMaps, and none from Secrets.
+-- It has the values in the spec and in ConfigMaps, and none from Secrets. Init containers count while a pod is pending.
 CREATE VIEW workload_strings AS
 SELECT w.namespace, workload,
   coalesce(iif(list.key = 'env', item.value ->> '$.name', data.key),
@@ -16,11 +16,15 @@ SELECT w.namespace, workload,
     ELSE iif(item.key = 'exec', (SELECT group_concat(value, ' ') FROM json_each(item.value, '$.command')), item.value)
   END AS text, -- the value; NULL if it is unknown
   iif(data.key IS NULL, w.key, map.value) AS source_key, -- the key of the object that holds the value
-  iif(data.key IS NULL, printf('%s.spec.containers[%d].%s', template, c.key, list.key)
+  iif(data.key IS NULL, printf('%s.spec.%s[%d].%s', template, part.value, c.key, list.key)
       || iif(item.key = 'exec', '.exec', printf('[%d]', item.key)),
     printf('$.data."%s"', data.key)) AS source_path, -- the value's path in that object
   template, w.key, w.json
-FROM top_workloads AS w CROSS JOIN json_each(w.json, template || '.spec.containers') AS c
+FROM top_workloads AS w CROSS JOIN json_each(iif(instr(w.json, '"initContainers"') AND EXISTS (
+      SELECT * FROM workload_pods AS own CROSS JOIN all_objects AS pod ON pod.key = pod_key
+      WHERE own.key = w.key AND instr(pod.json, '"phase":"Pending"')),
+    '["containers", "initContainers"]', '["containers"]')) AS part
+  CROSS JOIN json_each(w.json, template || '.spec.' || part.value) AS c
   CROSS JOIN json_each(c.value) AS list ON list.key IN ('env', 'envFrom', 'command', 'args',
     'startupProbe', 'readinessProbe', 'livenessProbe')
   CROSS JOIN json_each(list.value) AS item ON list.type = 'array' OR item.key = 'exec'
@@ -32,7 +36,8 @@ WHERE w.json ->> '$.spec.replicas' IS NOT 0 AND w.json ->> '$.status.completionT
   AND printf('%s', w.json ->> '$.status.phase') NOT IN ('Succeeded', 'Failed');
 
 -- workload_connections: one row per address in a workload's settings that has the form of a Service's DNS name.
--- An address is a URL, the value of a variable with a name such as DB_HOST, or the host that a probe's command names.
+-- An address is a URL, the value of a variable with a name such as DB_HOST, or the host that the command of a probe or
+-- an init container names.
 CREATE VIEW workload_connections AS
 SELECT namespace, workload, variable,
   address.value AS address, -- the host, and the port if one is given
@@ -47,7 +52,8 @@ SELECT namespace, workload, variable,
   source_key, source_path, template, s.key, s.json
 FROM workload_strings AS s,
   -- Other words of a probe are often a Service's name by chance, as in pg_isready -U postgres.
-  json_each(json_array(iif(variable GLOB 'its * probe' AND NOT instr(text, '://'), (
+  json_each(json_array(iif((variable GLOB 'its * probe' OR variable = 'its command' AND instr(source_path, '.initC'))
+    AND NOT instr(text, '://'), (
     SELECT {{rest text; mark.value}}
     FROM json_each('[" -h ", " --host ", " --host=", "nc -z ", "nc -zv ", "nc -vz ", "nslookup ", "getent hosts ",
       "/dev/tcp/"]') AS mark
