@@ -52,11 +52,7 @@ SELECT 'liveness' AS rule, pod.key, 'fails its liveness probe' AS symptom,
   printf('Container %s keeps failing its liveness probe (%s), and will be restarted after %d failures. ',
     c.value ->> '$.name', {{handler probe.value}}, probe.value ->> '$.failureThreshold')
     || 'The probe is likely wrong, or the program is not working.' AS cause,
-  -- If the first failure came long after the start, the probe has passed, so it is enough that the container has run.
-  json_set('{"inputs":1}', '$.blames', iif(c.value -> '$.startupProbe' IS NULL
-      AND {{seconds first_seen}} - {{seconds s.value ->> '$.state.running.startedAt'}}
-        > 30 + coalesce(probe.value ->> '$.initialDelaySeconds', 0) + (probe.value ->> '$.periodSeconds'),
-      'lifetime', 'livenessProbe'),
+  json_set('{"inputs":1}', '$.blames', 'livenessProbe',
     {{identity 'container', c.value ->> '$.name', 'probe', 'liveness', 'handler', {{handler probe.value}}}})
     AS suspects,
   'kubectl describe pod ' || pod.name AS command
