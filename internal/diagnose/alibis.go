@@ -51,7 +51,7 @@ func (r run) contradicts(blames string, failing run) bool {
 	case "image":
 		return r.status.ImageID != ""
 	case "livenessProbe":
-		return r.lasted(r.livenessLimit())
+		return r.passedLiveness()
 	case "sidecar":
 		return r.pod.Status.Phase == corev1.PodSucceeded && r.pod.DeletionTimestamp == nil
 	}
@@ -90,17 +90,25 @@ func (r run) lasted(d time.Duration) bool {
 	return state != nil && r.until.Sub(state.StartedAt.Time) >= max(d, shortestLife)
 }
 
-// livenessLimit returns a time that no container outlives if its liveness probe always fails. No status records that
-// the probe has passed.
-func (r run) livenessLimit() time.Duration {
-	const slack = 3 // timestamps have whole seconds
-	grace := ptr.Deref(r.pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
-	var seconds int64
-	for _, probe := range []*corev1.Probe{r.spec.StartupProbe, r.spec.LivenessProbe} {
-		if probe != nil {
-			seconds += int64(probe.InitialDelaySeconds + (probe.PeriodSeconds+probe.TimeoutSeconds)*probe.FailureThreshold)
-			grace = max(grace, ptr.Deref(probe.TerminationGracePeriodSeconds, 0))
-		}
+// passedLiveness reports whether a liveness probe must have succeeded, which no status records. It has if the first
+// failure came after the first probe, or if the container lived longer than a probe that always fails would let it.
+func (r run) passedLiveness() bool {
+	seconds := int64(3) // timestamps have whole seconds
+	attempts := func(p *corev1.Probe, n int32) int64 {
+		return int64(p.InitialDelaySeconds + (p.PeriodSeconds+p.TimeoutSeconds)*n)
 	}
-	return time.Duration(seconds+grace+slack) * time.Second
+	if startup := r.spec.StartupProbe; startup != nil {
+		seconds += attempts(startup, startup.FailureThreshold)
+	}
+	probe := r.spec.LivenessProbe
+	if probe == nil {
+		return false
+	}
+	if r.status.RestartCount == 0 && !r.firstFailure.IsZero() && !r.firstFailure.After(r.until) {
+		r.until = r.firstFailure
+		return r.lasted(time.Duration(seconds+attempts(probe, 1)) * time.Second)
+	}
+	grace := ptr.Deref(r.pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
+	seconds += attempts(probe, probe.FailureThreshold) + ptr.Deref(probe.TerminationGracePeriodSeconds, grace)
+	return r.lasted(time.Duration(seconds) * time.Second)
 }

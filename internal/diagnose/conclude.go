@@ -20,7 +20,7 @@ func (s *search) remaining() []*candidate {
 		switch {
 		case c.Revision <= s.cleared, c.Revision > s.failing:
 		case i < born && !isDormant:
-		case c.Key == s.subject && c.Revision <= s.worked && rollsOut && !s.isUntried(c): // its template was seen to work
+		case c.Key == s.subject && c.Revision <= s.worked && rollsOut && !s.isUntried(c): // it was seen to work
 		default:
 			remaining = append(remaining, c)
 		}

@@ -242,7 +242,7 @@ func serviceGuesses() []guess {
 				document("networking.k8s.io/v1", "Ingress", "web", "spec: {ingressClassName: own}"),
 			},
 			later: []string{
-				document("rbac.authorization.k8s.io/v1", "ClusterRole", "own", "rules: [{resources: [ingressclasses]}]"),
+				document("rbac.authorization.k8s.io/v1", "ClusterRole", "c", "rules: [{resources: [ingressclasses]}]"),
 			},
 		},
 		{

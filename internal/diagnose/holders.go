@@ -96,7 +96,8 @@ func quotaUsage(pod *corev1.Pod, name string) resource.Quantity {
 	if limit, isLimit := strings.CutPrefix(name, "limits."); isLimit {
 		return podresources.Limits(pod, podresources.Options{})[corev1.ResourceName(limit)]
 	}
-	return podresources.Requests(pod, podresources.Options{})[corev1.ResourceName(strings.TrimPrefix(name, "requests."))]
+	request := strings.TrimPrefix(name, "requests.")
+	return podresources.Requests(pod, podresources.Options{})[corev1.ResourceName(request)]
 }
 
 // volumeHolder finds the old pod that has the claim of a volume which cannot be attached to a second node.

@@ -84,7 +84,8 @@ func (w *rollout) keepsOldPods(g *group) string {
 	unavailable, err := intstr.GetScaledValueFromIntOrPercent(strategy.MaxUnavailable, desired, roundsUp)
 	placed := 0
 	for _, pod := range w.pods {
-		isMember := slices.ContainsFunc(g.members, func(s Symptom) bool { return s.Kind == "Pod" && s.Name == pod.Name })
+		isPod := func(s Symptom) bool { return s.Kind == "Pod" && s.Name == pod.Name }
+		isMember := slices.ContainsFunc(g.members, isPod)
 		isOld := slices.Contains(w.old, pod)
 		switch {
 		case isMember && !isOld:

@@ -20,8 +20,9 @@ type run struct {
 	spec   corev1.Container
 	status corev1.ContainerStatus
 
-	created int64     // the revision that created the pod
-	until   time.Time // when the version was replaced, or the cluster last observed
+	created      int64     // the revision that created the pod
+	until        time.Time // when the version was replaced, or the cluster last observed
+	firstFailure time.Time // of its liveness probe in this pod; zero if no Event says
 }
 
 func runOf(pod *corev1.Pod, container string) (r run, exists bool) {
@@ -44,12 +45,18 @@ func lastLife(status corev1.ContainerStatus) time.Duration {
 	return end.FinishedAt.Sub(end.StartedAt.Time)
 }
 
-// selectPodVersions takes a prefix of the keys of pods. Of a long history, it keeps the newest versions.
+// selectPodVersions takes a prefix of the keys of pods, and a container's name. It keeps the newest versions.
 const selectPodVersions = `
 	SELECT v.key, v.value, v.create_revision AS created,
 		coalesce((SELECT at / 1000000000 FROM kv AS next CROSS JOIN request ON request.id = next.request_id
 			WHERE next.key = v.key AND next.mod_revision > v.mod_revision ORDER BY next.mod_revision),
-			(SELECT now FROM observed_clock)) AS until
+			(SELECT now FROM observed_clock)) AS until,
+		coalesce((SELECT min(unixepoch(e.value ->> 'firstTimestamp')) FROM kv AS e
+			WHERE instr(v.value, 'livenessProbe') AND e.mod_revision > v.create_revision
+				AND e.key BETWEEN '/registry/events/' || substr(v.key, 16) || '.'
+					AND '/registry/events/' || substr(v.key, 16) || '/'
+				AND instr(e.value, 'Liveness probe ') AND instr(e.value, '{' || ?2 || '}') AND json_valid(e.value)), 0)
+			AS failure
 	FROM json_each((SELECT json_group_array(id) FROM (
 			SELECT id FROM kv WHERE key BETWEEN ?1 AND ?1 || '~' AND instr(value, 'ontainerStatuses"')
 			ORDER BY +id DESC LIMIT 2000))) AS chosen
@@ -60,11 +67,12 @@ const selectPodVersions = `
 // still describes the old container, so each run has the spec that the container started with.
 func (r *reader) runsOf(ctx context.Context, q *inquiry) (runs []run, err error) {
 	var versions []struct {
-		Key            string
-		Value          []byte
-		Created, Until int64
+		Key                     string
+		Value                   []byte
+		Created, Until, Failure int64
 	}
-	err = r.query(ctx, &versions, selectPodVersions, "/registry/pods/"+q.Namespace+"/"+q.namePrefix())
+	err = r.query(ctx, &versions, selectPodVersions,
+		"/registry/pods/"+q.Namespace+"/"+q.namePrefix(), q.facts.Container)
 	startedWith := map[[2]int64]corev1.Container{}
 	for _, v := range versions {
 		var pod corev1.Pod
@@ -82,6 +90,9 @@ func (r *reader) runsOf(ctx context.Context, q *inquiry) (runs []run, err error)
 		earlier.spec = startedWith[attempt]
 		earlier.created = v.Created
 		earlier.until = time.Unix(v.Until, 0)
+		if v.Failure > 0 {
+			earlier.firstFailure = time.Unix(v.Failure, 0)
+		}
 		runs = append(runs, earlier)
 	}
 	return runs, err

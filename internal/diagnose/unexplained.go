@@ -10,8 +10,8 @@ const unknownRule = "unknown"
 const (
 	// overdueSeconds is how long an object may start or be deleted before that is a finding, even without a cause.
 	overdueSeconds = 600
-	// volumeSeconds is that time for a pod that the scheduler rejects because of a volume. The rules leave such a pod to
-	// its claim, and give a provisioner one minute.
+	// volumeSeconds is that time for a pod that the scheduler rejects because of a volume. The rules leave such a
+	// pod to its claim, and give a provisioner one minute.
 	volumeSeconds = 120
 )
 
