@@ -224,10 +224,11 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 			Ingress:     a.config.Enables("ingress-controller"),
 			Gateway:     a.config.Enables("gateway-controller"),
 			Provisioner: a.config.Enables("volume-provisioner-controller"),
+			Hosted:      a.config.Hosted,
 		}))
 	}
 	if a.config.Hints && a.config.Interactive {
-		plugins = append(plugins, hints.Workloads(a.leader.Simulator.Load, a.canSwitchToDocker()), hints.Nodes())
+		plugins = append(plugins, hints.Workloads(a.leader.Simulator.Load, a.wayToDocker()), hints.Nodes(a.config.Hosted))
 	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())
@@ -239,10 +240,15 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	return nil
 }
 
-// canSwitchToDocker reports whether the user could restart this cluster with --container-runtime=docker.
-func (a *apiServer) canSwitchToDocker() bool {
-	c := a.config
-	return c.CommandLine && c.Mode != settings.Deterministic && !c.SystemPods && !c.HasImportedObjects()
+// wayToDocker says what the user can do to run real containers.
+func (a *apiServer) wayToDocker() string {
+	switch c := a.config; {
+	case c.Hosted:
+		return "use Docker on your own computer"
+	case c.CommandLine && c.Mode != settings.Deterministic && !c.SystemPods && !c.HasImportedObjects():
+		return "restart with kuberow serve --container-runtime=docker"
+	}
+	return "use Docker (kuberow docs docker)"
 }
 
 // drain closes watches and gives other requests drainTimeout to finish. Only the first call waits.

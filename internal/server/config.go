@@ -90,6 +90,8 @@ type Config struct {
 	NoHints bool // omit the warnings about what works differently from a real cluster
 	// Interactive adds the hints that are only for people, because they would fail a script or change a recording.
 	Interactive bool
+	// Hosted words hints for a student of a class, who neither started this server nor sits at its machine.
+	Hosted bool
 
 	// LazyViews installs the SQL views only for the first Table response or call of Cluster.Database. It is for a
 	// short-lived cluster whose file no other program reads.
@@ -159,7 +161,7 @@ func (c *Config) flags(dataDir string, historical bool) settings.Flags {
 		AdvertiseAddress: c.AdvertiseAddress, ListenClientURLs: c.ListenClientURLs,
 		RequestTimeout: c.RequestTimeout, PriorityAndFairness: c.PriorityAndFairness, Profiling: c.Profiling,
 		MaxInflight: c.MaxInflight, MaxMutatingInflight: c.MaxMutatingInflight, NoHints: c.NoHints,
-		Interactive: c.Interactive,
+		Interactive: c.Interactive, Hosted: c.Hosted,
 
 		Keys: c.Keys, RequestHeaders: c.RequestHeaders, OIDC: c.OIDC, TokenAuthFile: c.TokenAuthFile,
 		ServiceAccountIssuer: c.ServiceAccountIssuer, APIAudiences: c.APIAudiences, AnonymousAuth: c.AnonymousAuth,

@@ -76,6 +76,8 @@ func (a *apiServer) shellOf(ctx context.Context, node string) (*simulated.Runtim
 	case who == nil || !slices.Contains(who.GetGroups(), user.SystemPrivilegedGroup):
 		return nil, apierrors.NewForbidden(schema.GroupResource{}, "",
 			errors.New("kuberow ssh needs the group system:masters"))
+	case !a.config.SystemPods && a.config.Hosted:
+		return nil, apierrors.NewBadRequest("the nodes of this assignment have no shell")
 	case !a.config.SystemPods:
 		return nil, apierrors.NewBadRequest("the nodes of this cluster have no shell; " +
 			"for simulated nodes that have one, use kuberow serve --system-pods, which cannot be undone; " +

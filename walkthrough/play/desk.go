@@ -134,6 +134,7 @@ func startMember(ctx context.Context, o *Options, dir string, as server.Membersh
 	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
 	config.KeepStopped = true
 	config.Exercise = true
+	config.Hosted = Hosted(ctx)
 	config.PodSimulation = cmp.Or(o.PodSimulation, server.SimulateReady)
 	if config.SystemPods = o.SystemPods; o.SystemPods {
 		config.PodSimulation = o.PodSimulation

@@ -55,7 +55,8 @@ func openExamCluster(ctx context.Context, w workspace.Work) (*examCluster, *play
 	if err != nil {
 		return nil, nil, err
 	}
-	d, err := l.Begin(ctx, w.Student, examDir)
+	hosted := play.WithHost(ctx, &play.Host{Opened: func(*play.Desk) {}}) // for the wording of the server's hints
+	d, err := l.Begin(hosted, w.Student, examDir)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -43,6 +43,7 @@ type Flags struct {
 	Profiling           bool
 	NoHints             bool
 	Interactive         bool
+	Hosted              bool
 
 	Keys                    auth.KeyFiles
 	RequestHeaders          auth.RequestHeaders

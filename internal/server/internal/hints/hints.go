@@ -28,8 +28,16 @@ func Wanted(agent string) bool {
 	return strings.HasPrefix(agent, "kubectl") || strings.HasPrefix(strings.ToLower(agent), "helm")
 }
 
-// Features lists the built-in features that a hint may recommend.
-type Features struct{ HostPorts, Ingress, Gateway, Provisioner bool }
+// Features lists the built-in features that a hint may recommend. Hosted is server.Config.Hosted.
+type Features struct{ HostPorts, Ingress, Gateway, Provisioner, Hosted bool }
+
+// fromOutside says how the reader can reach what has an address only for pods.
+func (f Features) fromOutside(advice string) string {
+	if f.Hosted {
+		return "send requests from a pod, or use the Application tab unless this is an exam"
+	}
+	return "from the host, " + advice
+}
 
 // Plugin must come last, so that a rejected request gets no hint.
 func Plugin(enabled Features) admission.Plugin {
@@ -44,14 +52,14 @@ func Plugin(enabled Features) admission.Plugin {
 				break
 			}
 			if old, ok := a.Old.(*corev1.Service); ok && old.Spec.Type != obj.Spec.Type || isNew(a) {
-				texts = forService(obj, firstNode(a))
+				texts = forService(obj, firstNode(a), enabled)
 			}
 		case *networkingv1.Ingress:
 			if !enabled.Ingress {
 				break
 			}
 			if old, ok := a.Old.(*networkingv1.Ingress); ok && build.ClassOf(old) != build.ClassOf(obj) || isNew(a) {
-				texts = forIngress(a, obj, enabled.HostPorts)
+				texts = forIngress(a, obj, enabled)
 			}
 		case *storagev1.StorageClass:
 			known := obj.Provisioner == controllers.VolumeDriver || obj.Provisioner == "kubernetes.io/no-provisioner"
@@ -84,11 +92,11 @@ func firstNode(a *admission.Attributes) *corev1.Node {
 	return &corev1.Node{}
 }
 
-func forService(svc *corev1.Service, node *corev1.Node) []string {
+func forService(svc *corev1.Service, node *corev1.Node, enabled Features) []string {
 	limit := "the nodes' address works only in pods"
 	if svc.Labels[build.ProxyNameLabel] == build.GatewayProxy {
 		return []string{"this Service only reserves a Gateway's address, so its type has no effect; " +
-			"from the host, run kuberow url gateway/NAME -n " + svc.Namespace}
+			"for its URL, run kuberow url gateway/NAME -n " + svc.Namespace}
 	} else if build.Balanced(svc) {
 		limit = "the EXTERNAL-IP works only in pods"
 	} else if !build.Proxied(svc) || reachable(node) {
@@ -105,8 +113,8 @@ func forService(svc *corev1.Service, node *corev1.Node) []string {
 	if len(addresses) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s; from the host, use %s or run kuberow url service/%s -n %s",
-		limit, strings.Join(addresses, ", "), svc.Name, svc.Namespace)}
+	return []string{limit + "; " + enabled.fromOutside(fmt.Sprintf("use %s or run kuberow url service/%s -n %s",
+		strings.Join(addresses, ", "), svc.Name, svc.Namespace))}
 }
 
 // reachable reports whether the host can connect to a node's address. macOS has only one loopback address.
@@ -117,7 +125,7 @@ func reachable(node *corev1.Node) bool {
 	})
 }
 
-func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, hostPorts bool) (texts []string) {
+func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, enabled Features) (texts []string) {
 	var objects build.Objects
 	classes, err := a.Reader.List(a.Ctx, build.IngressClasses, "", nil)
 	objects.Add(classes...)
@@ -136,11 +144,11 @@ func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, hostPorts bo
 	if ignored := build.IgnoredAnnotations(ing); ignored != "" {
 		texts = append(texts, "the built-in Ingress controller ignores these annotations: "+ignored)
 	}
-	if !hostPorts {
+	if !enabled.HostPorts {
 		return texts
 	}
-	return append(texts, fmt.Sprintf("the Ingress's ADDRESS works only in pods; from the host, run kuberow url "+
-		"ingress/%s -n %s, or use 127.0.0.1 if port 80 is free and the server may open it", ing.Name, ing.Namespace))
+	return append(texts, "the Ingress's ADDRESS works only in pods; "+enabled.fromOutside("run kuberow url ingress/"+
+		ing.Name+" -n "+ing.Namespace+", or use 127.0.0.1 if port 80 is free and the server may open it"))
 }
 
 func forGatewayAPI(a *admission.Attributes, u *unstructured.Unstructured) []string {

@@ -18,12 +18,17 @@ import (
 
 // Nodes warns where a tutorial shows a failure that virtual nodes do not have, because they are large and share their
 // volumes.
-func Nodes() admission.Plugin {
+func Nodes(hosted bool) admission.Plugin {
+	remedy := "start kuberow serve with --node-capacity cpu=2,memory=4Gi, and create the pod again"
+	if hosted {
+		remedy = "request more than that"
+	}
+	large := func(a *admission.Attributes, object runtime.Object) string { return largeRequest(a, object, remedy) }
 	return admission.Plugin{Name: "NodeHints", Validate: func(a *admission.Attributes) error {
 		if a.Object == nil || a.DryRun || !Wanted(a.Agent) {
 			return nil
 		}
-		for _, hint := range []func(*admission.Attributes, runtime.Object) string{largeRequest, sharedClaim} {
+		for _, hint := range []func(*admission.Attributes, runtime.Object) string{large, sharedClaim} {
 			text := hint(a, a.Object)
 			if text != "" && (isNew(a) || a.Old != nil && hint(a, a.Old) == "") {
 				a.Warn(Prefix + text)
@@ -38,7 +43,7 @@ var laptop = corev1.ResourceList{
 	corev1.ResourceCPU: resource.MustParse("4"), corev1.ResourceMemory: resource.MustParse("8Gi"),
 }
 
-func largeRequest(a *admission.Attributes, object runtime.Object) string {
+func largeRequest(a *admission.Attributes, object runtime.Object, remedy string) string {
 	_, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(object)
 	if spec == nil {
 		return ""
@@ -53,9 +58,8 @@ func largeRequest(a *admission.Attributes, object runtime.Object) string {
 				continue
 			}
 			if offered := firstNode(a).Status.Allocatable[name]; request.Cmp(offered) <= 0 {
-				return fmt.Sprintf("a request for %s=%s fits, because a node offers %s; to see it stay Pending, "+
-					"start kuberow serve with --node-capacity cpu=2,memory=4Gi, and create the pod again",
-					name, &request, &offered)
+				return fmt.Sprintf("a request for %s=%s fits, because a node offers %s; to see it stay Pending, %s",
+					name, &request, &offered, remedy)
 			}
 		}
 	}

@@ -22,8 +22,8 @@ import (
 const rememberedCommands = 64
 
 // Workloads warns when a workload gets a program that will not run, at most once per command. simulator returns nil
-// unless pods are simulated. canSwitch says whether this cluster can move to Docker.
-func Workloads(simulator func() *simulated.Runtime, canSwitch bool) admission.Plugin {
+// unless pods are simulated. remedy completes "To run it,".
+func Workloads(simulator func() *simulated.Runtime, remedy string) admission.Plugin {
 	var mu sync.Mutex // Helm creates objects concurrently
 	warned := lru.New(rememberedCommands)
 	return admission.Plugin{Name: "WorkloadHints", Validate: func(a *admission.Attributes) error {
@@ -38,7 +38,7 @@ func Workloads(simulator func() *simulated.Runtime, canSwitch bool) admission.Pl
 			return nil
 		}
 		if added := newAssumptions(a, pods); len(added) > 0 {
-			a.Warn(describeAssumption(a.Object, added[0], canSwitch))
+			a.Warn(describeAssumption(a.Object, added[0], remedy))
 			if a.Invocation != "" {
 				warned.Add(a.Invocation, nil)
 			}
@@ -76,11 +76,8 @@ func newAssumptions(a *admission.Attributes, pods *simulated.Runtime) []simulate
 // the assumed results, which the pod's event has too.
 const maxHintWords = 30
 
-func describeAssumption(workload runtime.Object, a simulated.Assumption, canSwitch bool) string {
-	remedy := ". To run it, use Docker (kuberow docs docker)"
-	if canSwitch {
-		remedy = ". To run it, restart with kuberow serve --container-runtime=docker"
-	}
+func describeAssumption(workload runtime.Object, a simulated.Assumption, remedy string) string {
+	remedy = ". To run it, " + remedy
 	subject := "the image " + a.Image
 	if a.What != "" { // it may quote a script, with line breaks
 		subject = strings.Join(strings.Fields(a.What), " ") + " in " + a.Image
