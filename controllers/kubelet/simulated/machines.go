@@ -126,7 +126,7 @@ func (c *container) programs(mounts []kubelet.Mount) map[string]kernel.Program {
 
 // emptyNode explains the root of a node without an operating system.
 var emptyNode = vfs.NewImage(vfs.Entry{Path: "README", Mode: 0o444, Data: []byte(
-	"This simulated node has no operating system. For its files and logs, use kuberow serve --system-pods.\n")})
+	"This simulated node has no operating system. Only a cluster started with --system-pods has one.\n")})
 
 // nodeMounts completes the mount of a hostPath volume.
 func (c *container) nodeMounts(mount vfs.Mount) []vfs.Mount {

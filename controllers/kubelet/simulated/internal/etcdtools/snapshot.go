@@ -40,7 +40,7 @@ func (c *command) write(name string, data []byte) {
 func (c *command) cannotWrite(name string, err error) {
 	if errors.Is(err, vfs.ErrNoSpace) {
 		c.warn("kuberow: a simulated node stores only a few MiB; delete old snapshots and data directories, " +
-			"or run kuberow snapshot save on the host")
+			"or run kuberow snapshot save outside the node")
 	}
 	c.fail(statusError, "could not write %s: %s", name, strings.ToLower(err.Error()))
 }

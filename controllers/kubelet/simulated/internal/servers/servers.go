@@ -146,8 +146,8 @@ func Placeholder(p *kernel.Process, image string, ports []uint16) {
 		response := guessResponse(p, r, "")
 		// Recordings compare the first two lines, so only people get more.
 		if isBrowser := strings.Contains(r.Header.Get("Accept"), "text/html"); isBrowser || network.HostOf(p).Hints() {
-			response.Body += "kuberow: to run the image " + image +
-				", use kuberow serve --container-runtime=docker; see kuberow docs minikube\n"
+			response.Body += "kuberow: the image " + image +
+				" runs only in a cluster started with --container-runtime=docker; see kuberow docs minikube\n"
 		}
 		return response
 	}
