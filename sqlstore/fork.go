@@ -99,7 +99,8 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 	// A fork starts no containers unasked, and has no history. It treats real nodes as imported ones: it simulates them.
 	script += `UPDATE main.setting SET name = 'imported-from', value = '` + dbfile.RealNodesSource + `'
 			WHERE name = 'container-runtime' AND json_extract(value, '$.name') = 'none';
-		DELETE FROM main.setting WHERE name IN ('container-runtime', '` + dbfile.HistorySetting + `');`
+		DELETE FROM main.setting WHERE name IN ('container-runtime', '` + dbfile.HistorySetting + `',
+			'` + dbfile.LessonSetupSetting + `');`
 	for _, table := range []string{"label", "field", "owner"} {
 		script += copyRows("original", table, `key IN (SELECT key FROM main.live)`)
 	}

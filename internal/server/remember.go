@@ -2,12 +2,14 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"kuberow/internal/base/dbfile"
 	"kuberow/internal/base/screen"
 	"kuberow/sqlstore"
 )
@@ -41,6 +43,14 @@ func (c *Cluster) saveSettings(ctx context.Context) error {
 		}
 	}
 	return c.api.secrets.recordConfiguration(ctx)
+}
+
+// EndLessonSetup records that the writes so far were not the student's. It creates no revision.
+func EndLessonSetup(ctx context.Context, c *Cluster) error {
+	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
+	defer cancel()
+	row := sqlstore.Pair{Name: dbfile.LessonSetupSetting, Value: fmt.Sprint(c.store.Revision())}
+	return c.member.saveSettings(ctx, row)
 }
 
 // saveSettings replaces rows of the setting table on all members. Unlike podStore, it works on a follower.

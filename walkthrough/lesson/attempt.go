@@ -11,6 +11,7 @@ import (
 
 	"kuberow/internal/base/screen"
 	"kuberow/internal/receipt"
+	"kuberow/internal/server"
 	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/internal/pager"
@@ -80,6 +81,9 @@ func (a *Attempt) setUp(ctx context.Context) (err error) {
 				return fmt.Errorf("%s: %w", line, err)
 			}
 		}
+	}
+	if len(a.Setup) > 0 {
+		_ = server.EndLessonSetup(ctx, a.Desk.Cluster()) // a setup may partition the members, and this is only a label
 	}
 	_, _, err = a.lastWrite(ctx)
 	return err

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/ripple"
 )
 
 func TestFeedbackOfTheFirstLesson(t *testing.T) {
@@ -33,5 +34,21 @@ func TestFeedbackOfTheFirstLesson(t *testing.T) {
 	expect(t, summary, "Solved.")
 	if strings.Contains(summary, "kubectl run") {
 		t.Errorf("the summary shows a command from before the exercise:\n%s", summary)
+	}
+}
+
+func TestSetupIsNotTheStudents(t *testing.T) {
+	// The setup of lesson 9 acts as other users, whom the student must be able to see.
+	for number, writer := range map[string]string{"9": "anna", "19": "lesson-setup"} {
+		a := atExercise(t, number)
+		output, _, err := a.Desk.Type(t.Context(), "kuberow ripple")
+		must(t, err)
+		expect(t, output, "  "+writer+"  ")
+
+		typeLine(t, a, "kubectl create configmap mine")
+		rows, err := ripple.Changes(t.Context(), a.Desk.Database(), ripple.Filter{By: "you"})
+		if err != nil || len(rows) != 1 || rows[0].Writer() != "you" {
+			t.Errorf("lesson %s: the student's writes are %+v, %v; want one", number, rows, err)
+		}
 	}
 }

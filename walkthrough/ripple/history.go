@@ -13,6 +13,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/base/dbfile"
 	"kuberow/internal/base/screen"
 )
 
@@ -35,7 +36,7 @@ const verbColumn = `CASE WHEN q.agent GLOB '* (inferred)'
 
 const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
 	q.at, q.user, q.agent, q.command, ` + verbColumn + `, q.path, q.cause_revision, q.cause_inferred, q.step,
-	` + inLabSetup + ` AS lab_setup, ` + reasonColumn + `,
+	` + inLabSetup + ` AS lab_setup, ` + inLessonSetup + ` AS lesson_setup, ` + reasonColumn + `,
 	coalesce(r.resource || '/' || substr(kv.key, length(r.prefix) + 1), kv.key) AS object,
 	-- an object is written with its kind first; the rest of it need not be read
 	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,` + podColumns
@@ -52,6 +53,9 @@ const podColumns = `
 // inLabSetup is true up to the first revision of a lab's marker, as in the view lab.
 const inLabSetup = `kv.mod_revision <= coalesce(
 	(SELECT min(marker.mod_revision) FROM kv AS marker WHERE marker.key = '/registry/configmaps/kube-public/lab'), 0)`
+
+const inLessonSetup = `kv.mod_revision <= coalesce(
+	(SELECT value + 0 FROM setting WHERE name = '` + dbfile.LessonSetupSetting + `'), 0)`
 
 const joined = `LEFT JOIN kv AS p ON p.id = kv.prev_id
 	LEFT JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix <= kv.key AND prefix = substr(kv.key, 1, length(prefix)))`
@@ -72,7 +76,8 @@ func Changes(ctx context.Context, db sqlx.QueryerContext, f Filter) ([]Row, erro
 			AND CASE ?4 WHEN '' THEN ?2 <> '' OR coalesce(r.resource, '') NOT IN ('events', 'leases') ELSE r.resource = ?4 END
 			AND (?5 IN ('', q.user, q.agent, replace(q.agent, ' (inferred)', ''),
 				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1))
-				OR ?5 = iif(`+inLabSetup+`, '`+labSetup+`', 'you') AND q.step = 0 AND `+byClient+`
+				OR ?5 = iif(`+inLabSetup+`, '`+labSetup+`', iif(`+inLessonSetup+`, '`+lessonSetup+`', 'you'))
+					AND q.step = 0 AND `+byClient+`
 				OR q.agent = 'kube-' || ?5 || substr(q.agent, instr(q.agent, '/'))
 				OR q.agent LIKE 'kube-controller-manager/%' AND (q.agent LIKE '%/' || ?5 OR q.user LIKE '%:' || ?5))
 		ORDER BY kv.id DESC LIMIT ?6`, f.After, f.Key, since, f.Resource, f.By, f.Limit)

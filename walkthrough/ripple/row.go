@@ -40,6 +40,8 @@ type Row struct {
 	Reason   string `db:"cause_reason"`   // what prompted the write if no change did, such as a schedule
 	LabSetup bool   `db:"lab_setup"`      // it was written before the student's work began
 
+	LessonSetup bool `db:"lesson_setup"` // likewise; unlike a lab's, it keeps the users that it acted as
+
 	// Only Read sets these, for Fold.
 	Scaled     int64  `db:"scaled"`     // the change in a workload's spec.replicas
 	Counts     string `db:"counts"`     // what a status update says of ready pods, for comparison
@@ -144,8 +146,8 @@ func OriginOf(ctx context.Context, db sqlx.QueryerContext, revision int64) (orig
 	return origin, err
 }
 
-// labSetup is the writer of the commands that prepared a lab. They use the student's credentials.
-const labSetup = "lab-setup"
+// The writers of the commands that prepared an exercise. They use the student's credentials.
+const labSetup, lessonSetup = "lab-setup", "lesson-setup"
 
 // Writer is who wrote the row, in a word: you, scheduler, deployment-controller, or the name of a program that does not say what was typed.
 func (r *Row) Writer() string {
@@ -155,6 +157,9 @@ func (r *Row) Writer() string {
 	if r.Foreign() && r.Command != "" {
 		if r.Impersonated {
 			return r.User
+		}
+		if r.LessonSetup {
+			return lessonSetup
 		}
 		return "you"
 	}

@@ -4,6 +4,9 @@ package dbfile
 // Between the two, only heartbeats have been deleted.
 const HistorySetting = "history-revision"
 
+// LessonSetupSetting names the row of the setting table that has the last revision of a lesson's setup.
+const LessonSetupSetting = "lesson-setup-revision"
+
 // OldestRevision is an SQL expression over the store table: the oldest revision at which kv has all objects. The API
 // cannot read that far back, because a watch must not skip any change.
 const OldestRevision = `coalesce((SELECT value + 0 FROM setting WHERE name = 'history-revision'), compact_revision)`
