@@ -34,7 +34,8 @@ type assignment struct {
 	Optional  bool  `json:"optional,omitempty"`  // it was removed from the schedule
 	Practices int64 `json:"practices,omitempty"` // the ID of a lesson; see practice.go
 
-	Title   string   `json:"title"`
+	Title   string   `json:"-"`     // for the log and exports
+	Label   string   `json:"title"` // for the pages, where the numbers of lessons would be out of order
 	handout []byte   // Source without what students must not see
 	grader  *lab.Lab // nil for the playground, and for practice
 
@@ -49,6 +50,7 @@ func (a *assignment) setTitle(e exercise.Exercise) {
 	if a.Exam {
 		a.Title = "Exam: " + strings.TrimPrefix(a.Title, "Lab: ")
 	}
+	a.Label = strings.Replace(a.Title, "Lesson "+a.Name+": ", "Lesson: ", 1)
 }
 
 // builtIn returns the prepared assignment of a built-in exercise.

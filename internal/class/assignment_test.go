@@ -1,6 +1,7 @@
 package class
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -109,5 +110,17 @@ func TestErrorsHideThePasswordOfAGitURL(t *testing.T) {
 	_, err := parseAssignment(t.Context(), strings.Replace(server.URL, "//", "//user:hunter2@", 1)+"/lab.git")
 	if err == nil || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("got %v, want an error without the password", err)
+	}
+}
+
+func TestOnlyExportsNumberLessons(t *testing.T) {
+	a := newHub(t, "55").assignments[1]
+	shown, err := json.Marshal(a)
+	check(t, err)
+	if !strings.Contains(string(shown), `"name":"55"`) || !strings.Contains(string(shown), `"title":"Lesson: `) {
+		t.Errorf("the pages get %s", shown)
+	}
+	if headings := a.headings(); headings[0] != "lesson-55" || !strings.HasPrefix(headings[1], "Lesson 55: ") {
+		t.Errorf("a gradebook's column can have the headings %q", headings)
 	}
 }

@@ -54,7 +54,7 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 	v.Groups = h.groups(graded)
 	for _, own := range v.Assignments {
 		if own.Practices != 0 {
-			own.Title = "Practice: " + h.contentOf(own).Title
+			own.Label = "Practice: " + h.contentOf(own).Label
 			own.Open = h.phaseFor(s, own.ID) == opened
 		}
 	}

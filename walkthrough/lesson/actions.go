@@ -75,7 +75,11 @@ func (s Session) names(l *Lesson, number string) bool {
 }
 
 func (a *Attempt) heading() string {
-	return "\n" + a.on.Paint(screen.Strong, fmt.Sprintf("%d. %s", a.Number, a.Title)) + "\n\n"
+	title := a.Title
+	if !a.on.Browser { // a class has its own order
+		title = fmt.Sprintf("%d. %s", a.Number, title)
+	}
+	return "\n" + a.on.Paint(screen.Strong, title) + "\n\n"
 }
 
 // takeGuess returns the first step. Once the student has started it, a guess only repeats the task.
