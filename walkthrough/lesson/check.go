@@ -77,15 +77,19 @@ func (a *Attempt) runCheck(ctx context.Context, c check) (fact, error) {
 	if status != 0 && needsPod.MatchString(line) && strings.Contains(output, "timed out waiting for the condition") {
 		return fact{sees: "no pod"}, nil // even for a command that must fail, because it never ran
 	}
-	matches, err := regexp.MatchString(a.names.ReplaceContext(ctx, c.Output), output)
+	pattern, err := regexp.Compile(a.names.ReplaceContext(ctx, c.Output))
+	if err != nil {
+		return fact{}, err
+	}
+	matches := pattern.MatchString(output)
 	output, _, _ = strings.Cut(output, "command terminated with exit code") // added by kubectl exec
 	switch {
 	case (status != 0) != c.Fails:
-		return fact{sees: describeExit(output, status)}, err
+		return fact{sees: describeExit(output, status)}, nil
 	case !matches:
-		return fact{sees: describeOutput(output)}, err
+		return fact{sees: describeOutput(output, pattern)}, nil
 	}
-	return fact{true: true}, err
+	return fact{true: true}, nil
 }
 
 // cell gives the first cell that a query finds, in the file of one member or another: not all that one knows the others do.
@@ -181,13 +185,13 @@ func (a *Attempt) missing() int {
 	return slices.IndexFunc(a.facts, func(f fact) bool { return !f.true })
 }
 
-// end shows what the student did: the ripples of the lines that made a fact true.
+// end shows the debrief. A terminal first gets the ripples of the lines that made a fact true, which a page has drawn.
 func (a *Attempt) end(ctx context.Context) (string, error) {
 	var b strings.Builder
 	b.WriteString("\n" + a.on.Paint(screen.Strong, "Solved."))
 	var origins []int64
 	for _, f := range a.facts {
-		if f.origin > 0 {
+		if f.origin > 0 && !a.on.Browser {
 			origins = append(origins, f.origin)
 		}
 	}

@@ -3,6 +3,7 @@ package lesson
 // A failed check shows what it saw. A wrong value often differs from the right one only in its whitespace.
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -20,13 +21,27 @@ func describeExit(output string, status int) string {
 	return "the check got: " + screen.Plain(output[strings.LastIndex(output, "\n")+1:])
 }
 
-// describeOutput quotes output that did not match. Of a long one, it keeps both ends.
-func describeOutput(output string) string {
-	const end = 70
-	if runes := []rune(output); len(runes) > 2*end {
-		output = string(runes[:end]) + "…" + string(runes[len(runes)-end:])
+// describeOutput quotes the first lines of output that did not match. It shows whitespace only if that is the mistake.
+func describeOutput(output string, pattern *regexp.Regexp) string {
+	const room = 80
+	if pattern.MatchString(strings.Join(strings.Fields(output), " ")) {
+		if runes := []rune(output); len(runes) > room {
+			output = string(runes[:room/2]) + "…" + string(runes[len(runes)-room/2:])
+		}
+		return `the check got "` + showWhitespace(output) + `", which has the wrong spaces or line breaks`
 	}
-	return `the check got "` + showWhitespace(strings.ReplaceAll(output, `\`, `\\`)) + `"`
+	lines := strings.FieldsFunc(strings.TrimSpace(output), func(r rune) bool { return r == '\n' || r == '\r' })
+	var quoted []string
+	for _, line := range lines {
+		if len(strings.Join(quoted, "")) < room {
+			quoted = append(quoted, `"`+screen.Cut(screen.Plain(strings.Join(strings.Fields(line), " ")), 2*room)+`"`)
+		}
+	}
+	text := "the check got " + cmp.Or(strings.Join(quoted, ", "), "no output")
+	if len(quoted) < len(lines) {
+		text += " and more"
+	}
+	return text
 }
 
 // straySpaces matches the spaces that a reader would miss: several in a row, and those at either end of a line.
@@ -35,7 +50,7 @@ var straySpaces = regexp.MustCompile(`(?m) {2,}|^ | $`)
 // showWhitespace returns one printable line, in which only single spaces between words are left as they are.
 func showWhitespace(text string) string {
 	dots := func(spaces string) string { return strings.Repeat("·", len(spaces)) }
-	return screen.Plain(straySpaces.ReplaceAllStringFunc(text, dots))
+	return screen.Plain(strings.ReplaceAll(straySpaces.ReplaceAllStringFunc(text, dots), "\n", "↵"))
 }
 
 // wrapWhole is [screen.Wrap], but continues a long word on the next line, because its end may be the mistake.

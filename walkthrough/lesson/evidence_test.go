@@ -3,6 +3,7 @@ package lesson
 import (
 	"io"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -46,7 +47,7 @@ func TestOutputsThatDifferLookDifferent(t *testing.T) {
 		for _, before := range spaces {
 			for _, after := range spaces {
 				output := before + word + after
-				text := strings.Join(strings.Fields(wrapWhole(describeOutput(output), 9, 40)), "")
+				text := strings.Join(strings.Fields(wrapWhole(describeOutput(output, regexp.MustCompile(word)), 9, 40)), "")
 				if other, found := shown[text]; found {
 					t.Errorf("both %q and %q appear as %s", other, output, text)
 				}
@@ -56,11 +57,26 @@ func TestOutputsThatDifferLookDifferent(t *testing.T) {
 	}
 }
 
+func TestWrongOutputIsQuotedByLine(t *testing.T) {
+	long := strings.Repeat("x", 80)
+	for output, want := range map[string]string{
+		"":                            "the check got no output",
+		"oak\n":                       `the check got "oak"`,
+		"HTTP/1.1 200 OK\r\nA: b\r\n": `the check got "HTTP/1.1 200 OK", "A: b"`,
+		long + "\nb\nc\n":             `the check got "` + long + `" and more`,
+		"maple \n":                    `the check got "maple·↵", which has the wrong spaces or line breaks`,
+	} {
+		if got := describeOutput(output, regexp.MustCompile("^maple$")); got != want {
+			t.Errorf("%q: got %s, want %s", output, got, want)
+		}
+	}
+}
+
 func TestCheckShowsATrailingNewline(t *testing.T) {
 	a := atExercise(t, "41")
 	typeLine(t, a, "kubectl create secret generic rotated --from-literal='token=maple\n'")
 	typeLine(t, a, "edit heron.yaml 'secretName: heron' 'secretName: rotated'")
-	expect(t, typeLine(t, a, "kubectl apply -f heron.yaml"), `"maple\n"`)
+	expect(t, typeLine(t, a, "kubectl apply -f heron.yaml"), `"maple↵"`)
 }
 
 func TestProbesAreCheckedByWhatTheyDo(t *testing.T) {

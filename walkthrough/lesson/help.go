@@ -19,10 +19,9 @@ func (a *Attempt) advice(terminal, page string) string {
 }
 
 func (a *Attempt) exerciseHelp() string {
-	page := "Stuck? Choose **Hint**, or **Undo all** to begin the exercise again."
+	page := "" // its buttons are below the task
 	if len(a.files) > 0 {
-		page = "To edit a file, choose it in the **File** menu above the terminal. It is saved as you type, and " +
-			"reaches the cluster when you send it with kubectl.\n\n" + page
+		page = "Edit files with the **File** menu. They save as you type, but only kubectl sends them to the cluster."
 	}
 	return a.advice("Stuck? Run `kuberow lesson hint`, or `kuberow lesson back` to undo your changes.", page)
 }

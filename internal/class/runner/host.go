@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"kuberow/internal/base/screen"
 	"kuberow/internal/class/workspace"
 	"kuberow/internal/exercise"
 	"kuberow/walkthrough/page"
@@ -22,9 +21,6 @@ import (
 
 // maxPaneBytes bounds the text that the page shows. Older replies are dropped.
 const maxPaneBytes = 64 << 10
-
-// maxSeenLength bounds what one check reports.
-const maxSeenLength = 1000
 
 // host stands between an exercise and its shell, and turns the exercise's replies into a workspace.Status.
 type host struct {
@@ -285,7 +281,7 @@ func (s *state) show(reply play.Reply) {
 			s.Passed++
 		} else {
 			s.Failing = cmp.Or(s.Failing, check.Fact)
-			listed.Seen = screen.Cut(check.Seen, maxSeenLength)
+			listed.Seen = readable(check.Seen)
 		}
 		s.Checklist = append(s.Checklist, listed)
 	}

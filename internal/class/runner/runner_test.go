@@ -25,6 +25,25 @@ func TestRepliesBecomeHTML(t *testing.T) {
 	}
 }
 
+func TestChecksShowNoJSON(t *testing.T) {
+	for seen, want := range map[string]string{
+		`it is {"get":{"port":80},"on":false,"max":1e9}; wait`: `it is get=(port=80), on=false, max=1e9; wait`,
+		`it selects {"app":"web"} and {}`:                      `it selects app=web and (empty)`,
+		`args=["redis-cli ping"], not ["redis-cli","ping"]`:    `args="redis-cli ping", not redis-cli, ping`,
+		`[{"a":null},["x\ny",""]]`:                             `(a=null), ("x↵y", "")`,
+		`containers[0] has {"a": and [::1]`:                    `containers[0] has {"a": and [::1]`,
+		`the check got "{"ok":1}"`:                             `the check got "{"ok":1}"`,
+		"\nuse podSelector: {}":                                "\nuse podSelector: {}",
+		"":                                                     "",
+	} {
+		var s state
+		s.show(play.Reply{Progress: play.Progress{Checks: []play.Condition{{Seen: seen}}}})
+		if got := s.Checklist[0].Seen; got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", seen, got, want)
+		}
+	}
+}
+
 func TestPaneKeepsTheLatestReplies(t *testing.T) {
 	var s state
 	for i := range 200 {

@@ -155,7 +155,7 @@ func (h *host) checkLab(ctx context.Context, r play.Request) (reply play.Reply) 
 	for _, c := range result.Results {
 		reply.Progress.Checks = append(reply.Progress.Checks, play.Condition{
 			Fact: screen.Plain(cmp.Or(c.Title, c.Criterion)), Passed: c.Passed,
-			Seen: strings.TrimSpace(c.Seen + "\n" + c.Hint),
+			Seen: strings.TrimSpace(c.Seen) + "\n" + c.Hint,
 		})
 	}
 	if result.Passed() { // what the page calls solved must have a grade

@@ -29,7 +29,7 @@ type Status struct {
 type Check struct {
 	Fact   string `json:"fact"`
 	Passed bool   `json:"passed"`
-	Seen   string `json:"seen"` // why it fails; the first line stands for the others
+	Seen   string `json:"seen"` // why it fails; the page folds the lines after the first
 }
 
 // Aid is a hint, a solution or a restart. The hub records it, because a student can erase the container's own count.
