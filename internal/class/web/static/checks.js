@@ -3,25 +3,20 @@ import { byID, make, show } from './common.js';
 
 /** @import { Check, Status } from './common.js' */
 
-const FLAT_OBJECT = /\{("[^"\\]*":"[^"\\]*",?)+\}/g;
-
-/**
- * Returns the first line of what a check saw, with labels written as kubectl writes them.
- * @param {string} seen
- */
-const summarize = seen =>
-  seen.split('\n')[0].replace(FLAT_OBJECT, labels => labels.replaceAll('":"', '=').replace(/[{}"]/g, ''));
-
 /** @param {Check} check */
 const describe = ({ fact, passed }) => `${passed ? 'Done' : 'Not yet'}: ${fact}`;
 
 /** @type {(check: Check, open: boolean) => (Node | string)[]} */
-const contents = ({ fact, passed, seen }, open) => [
-  make('span', { className: passed ? 'good' : 'missing', role: 'img', ariaLabel: passed ? 'Done' : 'Not yet' },
-    passed ? '✓' : '○'),
-  make('span', {}, fact),
-  seen && make('details', { open }, make('summary', {}, summarize(seen)), make('p', {}, seen)),
-];
+function contents({ fact, passed, seen }, open) {
+  const [reason, ...advice] = seen.split('\n');
+  return [
+    make('span', { className: passed ? 'good' : 'missing', role: 'img', ariaLabel: passed ? 'Done' : 'Not yet' },
+      passed ? '✓' : '○'),
+    make('span', {}, fact),
+    reason && make('p', {}, reason),
+    advice.length ? make('details', { open }, make('summary', {}, 'Hint'), advice.join('\n')) : '',
+  ];
+}
 
 export class Checks {
   #list = byID('checks');
@@ -45,15 +40,15 @@ export class Checks {
   }
 
   /**
-   * Reports the result below the list, where a screen reader also hears which checks changed.
+   * Scrolls to the first failing check, and shows the time below the list. A screen reader also hears what changed.
    * @param {Check[]} changed
    */
   announce(changed = []) {
     if (!this.#shown.length) return;
     const left = this.#shown.filter(check => !check.passed).length;
-    const time = new Date().toLocaleTimeString();
-    show(byID('checked'),
-      make('span', { className: 'spoken' }, changed.map(check => `${describe(check)}. `).join('')),
-      `${left ? `${left} to go` : 'All checks pass'}, as of ${time}.`);
+    const spoken = [...changed.map(describe), left ? `${left} to go, ` : 'All checks pass, '].join('. ');
+    show(byID('checked'), make('span', { className: 'spoken' }, spoken), `as of ${new Date().toLocaleTimeString()}`);
+    const failing = this.#list.querySelector('li:has(.missing)');
+    if (failing instanceof HTMLElement) this.#list.scrollTop = failing.offsetTop - 6;
   }
 }

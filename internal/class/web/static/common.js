@@ -164,9 +164,8 @@ export const logOut = role => call('login', { role, key: '' }).then(() => locati
  */
 export function position(p) {
   if (p.solved) return ['Solved', 1];
-  const guided = p.steps ? 0.75 : 0;
-  if (p.checks > 0) return [`${p.passed} of ${p.checks} checks`, guided + (1 - guided) * p.passed / p.checks];
-  return p.steps > 0 ? [`Step ${p.step + 1} of ${p.steps}`, guided * p.step / p.steps] : ['', 0];
+  if (p.checks > 0) return [`${p.passed} of ${p.checks} checks`, p.passed / p.checks];
+  return p.steps > 0 ? [`Step ${p.step + 1} of ${p.steps}`, p.step / p.steps] : ['', 0];
 }
 
 /**

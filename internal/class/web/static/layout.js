@@ -86,9 +86,9 @@ class Splitter {
   }
 }
 
-// Each stop of F6, and the element that gets the focus there.
+// Each stop of F6, and the element that gets the focus there if it is not the pane itself.
 const STOPS = [
-  ['#room header', '#assignment'], ['#instructions', '#text article:last-child'], ['#checks', 'summary'],
+  ['#room header', '#assignment'], ['#instructions', '#text article:last-child'], ['#checks', ''],
   ['#tools', '#files'], ['#drafting', '#save-draft'], ['#editor', '.cm-content'],
   ['#screen', 'textarea'], ['#second', 'textarea'], ['#side', '[aria-selected=true]'],
 ];
@@ -99,7 +99,7 @@ function switchPane(event) {
   event.preventDefault();
   const stops = STOPS.flatMap(([outer, inner]) => {
     const pane = document.querySelector(outer);
-    const target = pane?.querySelector(inner);
+    const target = inner ? pane?.querySelector(inner) : pane;
     return pane?.clientHeight && target instanceof HTMLElement ? [{ pane, target }] : [];
   });
   const at = stops.findIndex(({ pane }) => pane.contains(document.activeElement));

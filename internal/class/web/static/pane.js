@@ -3,7 +3,8 @@ import { byID, call, make } from './common.js';
 
 const TAGS = new Set('p h1 h2 h3 h4 pre code em strong ul ol li blockquote table thead tbody tr th td br hr'
   .split(' '));
-const CLASSES = new Set(['lines', 'strong', 'good', 'missing', 'language-wrap']);
+const CLASSES = new Set(['lines', 'strong', 'good', 'missing']);
+const MARGIN = 12; // in pixels, around the text that is scrolled into view
 const WEB_ADDRESS = /^https?:\/\//;
 
 /**
@@ -30,26 +31,52 @@ function image(address, alt) {
 const pathParts = path => path.split(/(?<=[./])/).flatMap((part, i) => i ? [make('wbr', {}), part] : [part]);
 
 /**
- * Keeps short words of code in one piece. A line that ended after the -- of a flag would read as another command.
+ * Keeps short words of code in one piece, except absolute paths. A line that ended after the -- of a flag would read
+ * as another command.
  * @param {string} code
  */
 const words = code => code.split(/(\s+)/)
-  .flatMap(word => /^\S{1,26}$/.test(word) ? [make('span', { className: 'word' }, word)] : pathParts(word));
+  .flatMap(word => /^[^\s/]\S{0,25}$/.test(word) ? [make('span', { className: 'word' }, word)] : pathParts(word));
+
+/**
+ * Continues a long line to the right of its own indentation, so that YAML keeps its shape.
+ * @param {string} code
+ */
+const wrappedLines = code => code.split(/(?<=\n)/).map(line => {
+  const span = make('span', { className: 'line' }, ...words(line));
+  span.style.setProperty('--hang', `${line.search(/[^ -]|$/) + 2}ch`);
+  return span;
+});
 
 export class Pane {
   #element = byID('text');
   /** @type {string[]} */
   #shown = [];
   #paste;
+  #earlier = byID('earlier');
+  /** @type {HTMLElement | undefined} Where the reader should begin: the newest reply, or the task in it. */
+  #start;
+  #reserves = false; // the checklist leaves room for the text from there on
+  #top = 0; // the scroll position until the reader changes it
 
   /** @param {(command: string) => void} paste */
   constructor(paste) {
     this.#paste = paste;
-    new ResizeObserver(() => this.#markScrollers()).observe(this.#element);
+    new ResizeObserver(() => requestAnimationFrame(() => this.#layOut())).observe(this.#element);
+    this.#earlier.onclick = () => {
+      this.#start?.closest('article')?.focus({ preventScroll: true });
+      this.#element.scrollTop = this.#topOf(this.#start?.closest('article'));
+    };
+    this.#element.onscroll = () => {
+      if (this.#element.scrollTop <= this.#topOf(this.#start?.closest('article')) + MARGIN) this.#earlier.hidden = true;
+    };
   }
 
-  /** @param {string[]} replies */
-  show(replies) {
+  /**
+   * @param {string[]} replies
+   * @param {boolean} exercising A lesson has reached its exercise, whose task is the last section of a reply.
+   */
+  show(replies, exercising) {
     let kept = this.#shown.findIndex((reply, i) => reply !== replies[i]);
     if (kept < 0) kept = this.#shown.length;
     this.#shown = replies;
@@ -57,12 +84,38 @@ export class Pane {
     const added = replies.slice(kept).map(reply => make('article', { tabIndex: -1 },
       ...this.#copyChildren(new DOMParser().parseFromString(reply, 'text/html').body)));
     this.#element.append(...added);
-    if (added.length) this.#element.scrollTop = (kept ? added[0] : added[added.length - 1]).offsetTop - 12;
-    if (added.length) this.#markScrollers();
+    if (!added.length) return;
+    const newest = added[added.length - 1];
+    const task = exercising ? [...newest.querySelectorAll('h2')].at(-1) : undefined;
+    this.#start = task ?? (kept ? added[0] : newest);
+    this.#reserves = exercising;
+    this.#earlier.hidden = !task?.previousElementSibling;
+    this.#top = this.#element.scrollTop;
+    this.#layOut();
+    if (this.#top <= this.#topOf(newest) + MARGIN) this.#earlier.hidden = true;
   }
 
-  /** Lets the keyboard reach the blocks that are wider than the pane. */
-  #markScrollers() {
+  /** Gives the checklist its full height, until the next reply. */
+  makeRoom() {
+    this.#reserves = false;
+    this.#layOut();
+  }
+
+  /** @param {HTMLElement | null} [part] */
+  #topOf(part) {
+    return (part?.offsetTop ?? 0) - MARGIN;
+  }
+
+  #layOut() {
+    const pane = this.#element, last = pane.lastElementChild;
+    const unmoved = Math.abs(Math.min(this.#top, pane.scrollHeight - pane.clientHeight) - pane.scrollTop) < 2;
+    const bottom = last instanceof HTMLElement ? last.offsetTop + last.offsetHeight + MARGIN : 0;
+    pane.style.flexBasis = this.#reserves ? `${bottom - this.#topOf(this.#start)}px` : '';
+    if (unmoved) {
+      pane.scrollTop = this.#topOf(this.#start);
+      this.#top = pane.scrollTop;
+    }
+    // The keyboard must reach the blocks that are wider than the pane.
     for (const block of this.#element.querySelectorAll('pre, .scroll')) {
       if (block.scrollWidth > block.clientWidth) block.setAttribute('tabindex', '0');
       else block.removeAttribute('tabindex');
@@ -92,8 +145,8 @@ export class Pane {
     if (CLASSES.has(from.className)) to.className = from.className;
     if (to instanceof HTMLOListElement) to.start = Number(from.getAttribute('start') ?? 1);
     to.append(...this.#copyChildren(from));
-    const wraps = !from.closest('pre') || from.className === 'language-wrap';
-    if (tag === 'code' && wraps) to.replaceChildren(...words(from.textContent ?? ''));
+    if (tag === 'code' && !from.closest('pre')) to.replaceChildren(...words(from.textContent ?? ''));
+    if (from.className.startsWith('language-')) to.replaceChildren(...wrappedLines(from.textContent ?? ''));
     return tag === 'table' ? make('div', { className: 'scroll' }, to) : to;
   }
 }

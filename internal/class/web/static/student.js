@@ -242,7 +242,6 @@ class Room {
     if (view.warning !== before?.warning) show(byID('warning'), sentence(view.warning));
     show(byID('watched'), view.watched ? 'Your teacher is watching your terminal' : '');
 
-    if (status.pane || view.assignment !== before?.assignment) this.#pane.show(status.pane ?? []);
     byID('guessing').hidden = !status.guessing;
     if (status.guessing && !before?.status.guessing) byID('guess').focus();
     const [label, fraction] = position(status);
@@ -250,11 +249,17 @@ class Room {
     Object.assign(byID('progress'), { value: fraction || 0, hidden: !label });
     this.#showActions(/** @type {RecordView} */ (view));
     this.#checks.show(status);
+    const { assignments } = /** @type {RecordView} */ (view);
+    const { kind = '', practices } = assignments.find(a => a.id === view.assignment) ?? {};
+    const inLesson = kind === 'lesson' || Boolean(practices);
+    byID('text').classList.toggle('solved', inLesson && status.solved);
+    if (status.pane || view.assignment !== before?.assignment) {
+      this.#pane.show(status.pane ?? [], inLesson && status.checks > 0 && !status.solved);
+    }
     this.#editor.showDraft(status.draft ?? '').catch(error => show(byID('warning'), sentence(error)));
 
     byID('side').hidden = byID('erasing').hidden = Boolean(view.exam);
-    const inDrill = view.assignments.some(a => a.id === view.assignment && a.kind.endsWith('drill'));
-    byID('ripple').hidden = inDrill && !status.solved;
+    byID('ripple').hidden = kind.endsWith('drill') && !status.solved;
     byID('spoiler').hidden = !byID('ripple').hidden;
     if (status.cluster && status.cluster !== this.#cluster) {
       this.#cluster = status.cluster;
@@ -309,7 +314,9 @@ class Room {
     if (action === 'solution' && counts && !confirm(SOLUTION)) return;
     byID('actions').ariaBusy = 'true';
     await call('action', { action }).finally(() => byID('actions').ariaBusy = null);
-    if (action === 'check') this.#checks.announce(); // even if nothing has changed
+    if (action !== 'check') return;
+    this.#pane.makeRoom();
+    this.#checks.announce(); // even if nothing has changed
   }
 }
 
