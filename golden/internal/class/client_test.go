@@ -150,6 +150,13 @@ func (s *student) run(line string) string {
 	return strings.TrimSpace(strings.ReplaceAll(out, "\r", ""))
 }
 
+// runScript runs lines that the terminal would take for several commands. Their input is empty.
+func (s *student) runScript(text string) string {
+	s.t.Helper()
+	s.must("upload?replace&name=.step", []byte(text+"\n"))
+	return s.run(". ./.step </dev/null")
+}
+
 func (s *student) expect(line, pattern string) {
 	s.t.Helper()
 	if out := s.run(line); !regexp.MustCompile(pattern).MatchString(out) {
@@ -200,6 +207,7 @@ func (s *student) step() {
 type view struct {
 	Status struct {
 		Step    int
+		Steps   int
 		Failing string
 		Pane    []string
 		Draft   string

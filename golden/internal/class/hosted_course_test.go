@@ -31,13 +31,6 @@ func (s *student) commands() (all []string) {
 	return all
 }
 
-// runScript runs lines that the terminal would take for several commands. Their input is empty.
-func (s *student) runScript(text string) string {
-	s.t.Helper()
-	s.must("upload?replace&name=.step", []byte(text+"\n"))
-	return s.run(". ./.step </dev/null")
-}
-
 // TestCourseRunsOnTheHub runs the commands of each lesson, lab and chapter of the semester.
 func TestCourseRunsOnTheHub(t *testing.T) {
 	var names, chapters []string
