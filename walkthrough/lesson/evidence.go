@@ -18,6 +18,9 @@ func describeExit(output string, status int) string {
 	if output == "" {
 		return fmt.Sprintf("the check got no output, and the exit status %d", status)
 	}
+	if status == 0 && strings.Contains(output, "\n") { // no line of a success is the reason
+		return "the check's command succeeded, but must fail"
+	}
 	return "the check got: " + screen.Plain(output[strings.LastIndex(output, "\n")+1:])
 }
 
