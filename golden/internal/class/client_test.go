@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"html"
 	"io"
 	"net/http"
 	"net/http/cookiejar"
@@ -148,6 +149,17 @@ func (s *student) run(line string) string {
 	_, out, _ := strings.Cut(s.screen.String(), "BEGIN\r\n")
 	out, _, _ = strings.Cut(out, end)
 	return strings.TrimSpace(strings.ReplaceAll(out, "\r", ""))
+}
+
+var clickable = regexp.MustCompile(`<pre class="command">([^<]*)</pre>`)
+
+// commands returns those of the latest text that a student can click.
+func (s *student) commands() (all []string) {
+	pane := s.view().Status.Pane
+	for _, match := range clickable.FindAllStringSubmatch(strings.Join(pane[max(0, len(pane)-1):], ""), -1) {
+		all = append(all, html.UnescapeString(match[1]))
+	}
+	return all
 }
 
 // runScript runs lines that the terminal would take for several commands. Their input is empty.

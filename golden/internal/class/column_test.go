@@ -89,7 +89,8 @@ func openExercise(b *tab, s *student) {
 			b.do(chromedp.Navigate(me.Link))
 			b.see("#position", "Step")
 		}
-		out := s.runScript(status.Failing)
+		commands := s.commands()
+		out := s.runScript(commands[len(commands)-1])
 		eventually(b.t, "the next step", func() (bool, any) { return s.view().Status.Step > status.Step, out })
 	}
 	b.see("#position", "checks")

@@ -4,7 +4,6 @@ package class
 
 import (
 	"fmt"
-	"html"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,19 +16,9 @@ import (
 )
 
 var (
-	clickable   = regexp.MustCompile(`<pre class="command">([^<]*)</pre>`)
 	missingTool = regexp.MustCompile(`(?m)sh: .*not found|unknown (command|flag)`)
 	failure     = regexp.MustCompile(`(?im)^(error|kuberow:|unable)`)
 )
-
-// commands returns those of the latest text that a student can click.
-func (s *student) commands() (all []string) {
-	pane := s.view().Status.Pane
-	for _, match := range clickable.FindAllStringSubmatch(strings.Join(pane[max(0, len(pane)-1):], ""), -1) {
-		all = append(all, html.UnescapeString(match[1]))
-	}
-	return all
-}
 
 // TestCourseRunsOnTheHub runs the commands of each lesson, lab and chapter of the semester.
 func TestCourseRunsOnTheHub(t *testing.T) {
