@@ -228,7 +228,8 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 		}))
 	}
 	if a.config.Hints && a.config.Interactive {
-		plugins = append(plugins, hints.Workloads(a.leader.Simulator.Load, a.wayToDocker()), hints.Nodes(a.config.Hosted))
+		plugins = append(plugins,
+			hints.Workloads(a.leader.Simulator.Load, a.wayToDocker()), hints.Nodes(a.config.Hosted))
 	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())

@@ -47,7 +47,8 @@ func TestOutputsThatDifferLookDifferent(t *testing.T) {
 		for _, before := range spaces {
 			for _, after := range spaces {
 				output := before + word + after
-				text := strings.Join(strings.Fields(wrapWhole(describeOutput(output, regexp.MustCompile(word)), 9, 40)), "")
+				described := describeOutput(output, regexp.MustCompile(word))
+				text := strings.Join(strings.Fields(wrapWhole(described, 9, 40)), "")
 				if other, found := shown[text]; found {
 					t.Errorf("both %q and %q appear as %s", other, output, text)
 				}

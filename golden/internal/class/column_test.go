@@ -28,7 +28,8 @@ const columnFaults = `(start => {
 	const isCovered = box(newest.lastElementChild).bottom > pane.bottom;
 	if (isCovered && $('#checks').offsetHeight > 40) faults.push('the end is hidden');
 	for (const e of document.querySelectorAll('#instructions, #instructions *:not(.spoken, #checked)')) {
-		if (e.clientWidth > 0 && e.scrollWidth > e.clientWidth + 1) faults.push('cut off: ' + e.textContent.slice(0, 80));
+		const isCut = e.clientWidth > 0 && e.scrollWidth > e.clientWidth + 1;
+		if (isCut) faults.push('cut off: ' + e.textContent.slice(0, 80));
 	}
 	faults.push(...$('#checks').innerText.match(/.*(\{"|\["|\\[rnt]).*/g) ?? []);
 	const [, passed, checks] = /(\d+) of (\d+) checks/.exec($('#position').innerText) ?? [0, 1, 1];
