@@ -11,7 +11,8 @@ SELECT namespace, pod, container, title,
   run.value ->> '$.reason' AS exit_reason, -- such as Error, OOMKilled or StartError
   run.value ->> '$.message' AS exit_message, -- what the runtime or the program left as its termination message
   spec, workload_key, c.path, uid, c.key, c.json,
-  run.value ->> '$.startedAt' AS started -- when its last run began
+  run.value ->> '$.startedAt' AS started, -- when its last run began
+  status ->> '$.restartCount' - (status -> '$.state.running' IS NOT NULL) AS attempt -- that run's number, from 0
 FROM unhealthy_containers AS c,
   json_each(json_array(coalesce(status -> '$.state.terminated', status -> '$.lastState.terminated'))) AS run
 WHERE run.value IS NOT NULL AND CASE

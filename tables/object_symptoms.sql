@@ -134,7 +134,7 @@ CREATE VIEW crash_logs AS
 SELECT c.namespace, c.pod, c.container, title,
   (SELECT CAST(substr(log, -1000) AS TEXT) FROM container_log AS l
     WHERE pod_uid = coalesce(json ->> '$.metadata.annotations."kubernetes.io/config.hash"', uid) -- of a static pod
-      AND l.container = c.container ORDER BY attempt DESC)
+      AND l.container = c.container AND l.attempt >= c.attempt ORDER BY l.attempt DESC) -- an empty log has no row
     AS log, -- its last 1,000 characters; NULL if none is stored
   key
 FROM container_crashes AS c

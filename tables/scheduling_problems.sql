@@ -73,7 +73,7 @@ SELECT 'unschedulable' AS rule, p.key, 'Pending' AS symptom,
       'taint', 'node $.spec.taints',
       'taint', 'TEMPLATE.spec.tolerations',
       'affinity/selector', 'TEMPLATE.spec.nodeSelector',
-      'affinity/selector', 'node $.metadata.labels',
+      'node affinity', 'node $.metadata.labels', -- of the pod or of a volume
       'affinity', 'TEMPLATE.spec.affinity',
       'topology spread', 'TEMPLATE.spec.topologySpreadConstraints',
       'Insufficient', 'TEMPLATE.spec.containers',

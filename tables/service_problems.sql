@@ -40,14 +40,14 @@ SELECT 'selector' AS rule, s.key, 'no endpoints' AS symptom,
   printf('The Service selects pods with %s, and no pod has %s.', {{pairs selector}},
     iif(instr(selector, '","'), 'all of these labels', 'that label')) AS cause,
   -- Besides the selector, every workload that it has ever matched is a suspect.
-  json_set((SELECT json_set(json_group_object(old.key, template.value || '.metadata.labels'),
-      printf('$."%s"', s.key), '$.spec.selector')
-    FROM json_each('{"deployments": "$.spec.template", "statefulsets": "$.spec.template",
-        "daemonsets": "$.spec.template", "pods": "$"}') AS template
-      CROSS JOIN kv AS old ON old.key > printf('/registry/%s/%s/', template.key, namespace)
-        AND old.key < printf('/registry/%s/%s0', template.key, namespace)
-    WHERE old.version = 1 AND old.value NOT GLOB '*ownerReferences*' AND json_valid(old.value)
-      AND {{selects selector; old.value; template.value}}),
+  json_set((SELECT json_set(json_group_object(matched, path), printf('$."%s"', s.key), '$.spec.selector') FROM (
+      SELECT DISTINCT old.key AS matched, template.value || '.metadata.labels' AS path
+      FROM json_each('{"deployments": "$.spec.template", "statefulsets": "$.spec.template",
+          "daemonsets": "$.spec.template", "pods": "$"}') AS template
+        CROSS JOIN kv AS old ON old.key > printf('/registry/%s/%s/', template.key, namespace)
+          AND old.key < printf('/registry/%s/%s0', template.key, namespace)
+      WHERE old.value NOT GLOB '*ownerReferences*' AND json_valid(old.value)
+        AND {{selects selector; old.value; template.value}})),
     {{identity 'field', 'spec.selector'}}) AS suspects,
   'kubectl get pods --show-labels' AS command
 FROM service_workloads AS s
