@@ -126,8 +126,8 @@ func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f For
 		}
 		table[i].Forms = [][]string{
 			{revision, at.Format("15:04:05.000"), r.By(), r.Object, what, cause},
-			{revision, at.Format("15:04:05"), r.shortBy(), object, what, cause},
-			{revision, "", r.shortBy(), object, what, cause},
+			{revision, at.Format("15:04:05"), r.shortestBy(), object, what, cause},
+			{revision, "", r.shortestBy(), object, what, cause},
 		}
 		for _, field := range fields {
 			if f.Fields {

@@ -76,7 +76,7 @@ func PrintWhy(chain []Row, width int, out io.Writer) error {
 	return screen.Table(out, width, table)
 }
 
-// shortestBy is shortBy, but names a user other than the default one, because that is what why is asked for.
+// shortestBy is shortBy, but names a user other than the default one, because a narrow terminal must still show who wrote.
 func (r *Row) shortestBy() string {
 	if r.Foreign() && r.User != "admin" && r.User != localAdmin {
 		return r.User
