@@ -39,7 +39,10 @@ func (h *hub) receiveSchedule(_ http.ResponseWriter, r *http.Request) (any, erro
 		return nil, err
 	}
 	changes, err := h.loadTimetable(t, query.Has("preview"))
-	remarks := slices.Concat(t.warnings, t.describeBreaks())
+	remarks := t.describeBreaks()
+	for i, warning := range t.warnings {
+		remarks = slices.Insert(remarks, i, "warning: "+warning)
+	}
 	return map[string]any{"changes": changes, "text": t.Text, "remarks": remarks}, err
 }
 

@@ -188,7 +188,9 @@ func (a *Attempt) missing() int {
 // end shows the debrief. A terminal first gets the ripples of the lines that made a fact true, which a page has drawn.
 func (a *Attempt) end(ctx context.Context) (string, error) {
 	var b strings.Builder
-	b.WriteString("\n" + a.on.Paint(screen.Strong, "Solved."))
+	b.WriteString("\n" + a.on.Paint(screen.Strong, "Solved.") + "\n\n")
+	b.WriteString(a.prose(a.Debrief))
+	b.WriteString(a.on.Markdown(a.Can))
 	var origins []int64
 	for _, f := range a.facts {
 		if f.origin > 0 && !a.on.Browser {
@@ -196,9 +198,8 @@ func (a *Attempt) end(ctx context.Context) (string, error) {
 		}
 	}
 	if len(origins) > 0 {
-		b.WriteString(" Your commands caused these writes:")
+		b.WriteString("Your commands caused these writes:\n\n")
 	}
-	b.WriteString("\n\n")
 	slices.Sort(origins)
 	for _, origin := range slices.Compact(origins) {
 		rows, err := ripple.Read(ctx, a.Desk.Database(), origin)
@@ -210,8 +211,6 @@ func (a *Attempt) end(ctx context.Context) (string, error) {
 		}
 		b.WriteString("\n")
 	}
-	b.WriteString(a.prose(a.Debrief))
-	b.WriteString(a.on.Markdown(a.Can))
 	if a.whenSolved != nil {
 		b.WriteString(a.on.Markdown(a.whenSolved()))
 	}

@@ -98,7 +98,7 @@ func openExercise(b *tab, s *student) {
 }
 
 func solveProbes(b *tab, s *student) {
-	b.click("#instructions", "↑ Your last command is explained above")
+	b.click("#instructions", "↑ The last step is explained above")
 	b.await(`(a => a === document.activeElement && a.offsetTop >= a.parentElement.scrollTop)(
 		document.querySelector('#text article:last-child')) && document.querySelector('#earlier').hidden`, "true")
 

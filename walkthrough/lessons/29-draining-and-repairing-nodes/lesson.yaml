@@ -22,7 +22,8 @@ checks:
       SELECT 1 WHERE NOT EXISTS (
         SELECT * FROM status WHERE ready = 0 AND id > (SELECT min(id) FROM status WHERE ready > 0))
     sees: |
-      SELECT 'it had none at revision ' || min(kv.mod_revision) FROM kv JOIN kv AS old ON old.id = kv.prev_id
+      SELECT 'it had none at revision ' || min(kv.mod_revision) || ', so undo your changes and try again'
+      FROM kv JOIN kv AS old ON old.id = kv.prev_id
       WHERE kv.key = '/registry/deployments/default/heron' AND old.value ->> '$.status.readyReplicas' > 0
         AND kv.value ->> '$.status.readyReplicas' IS NULL
     hints:
@@ -52,7 +53,9 @@ checks:
 
   - fact: heron has two ready pods on node-3
     sql: SELECT 1 FROM pods WHERE name LIKE 'heron-%' AND node = 'node-3' AND ready = '1/1' LIMIT 1 OFFSET 1
-    sees: SELECT 'its pods are on ' || group_concat(node, ', ') FROM pods WHERE name LIKE 'heron-%'
+    sees: |
+      SELECT 'its pods are on ' || group_concat(replace(node, '<none>', 'no node'), ' and ')
+      FROM pods WHERE name LIKE 'heron-%'
     hints:
       - Where can the replacements for the pods on `node-2` run?
       - The command `kubectl describe pod` explains why a pod is Pending.

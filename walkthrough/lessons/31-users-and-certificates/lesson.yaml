@@ -48,6 +48,7 @@ checks:
   - fact: auditors cannot read the Secrets in default
     run: kubectl auth can-i get secrets -n default --as=someone --as-group=auditors
     fails: true
+    sees: SELECT 'an auditor may read them'
     hints:
       - Which role did you bind? Compare `edit` with `view`.
       - The role of a binding cannot change. Delete the binding, and create it again.
@@ -55,6 +56,7 @@ checks:
   - fact: auditors cannot list the pods in kube-system
     run: kubectl auth can-i list pods -n kube-system --as=someone --as-group=auditors
     fails: true
+    sees: SELECT 'an auditor may list them'
     hints:
       - In which namespaces does a ClusterRoleBinding apply?
       - Delete it, and create a RoleBinding in `default`.

@@ -87,7 +87,6 @@ wrong:
     red: the container has the new token, from a Secret
 
 debrief: >
-  A rotation is finished only when the containers have the new value, and no Secret has the old one. Check the
-  strategy before a rollout: `Recreate` stops every pod first.
+  A rotation is finished only when the containers have the new value, and no Secret has the old one.
 
 can: You can replace a credential, and tell which containers have received it.
