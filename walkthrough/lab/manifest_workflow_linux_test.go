@@ -44,13 +44,14 @@ func runWorkflow(t *testing.T, answer string, settings map[string]string) (summa
 	must(t, os.WriteFile(filepath.Join(repository, "app.yaml"), []byte(answer), 0o644))
 	summaryFile := filepath.Join(temp, "summary")
 	env := []string{
-		"PATH=/usr/bin:/bin", "HOME=" + temp, "TMPDIR=" + temp, "RUNNER_TEMP=" + temp, "GITHUB_STEP_SUMMARY=" + summaryFile,
+		"PATH=/usr/bin:/bin", "HOME=" + temp, "TMPDIR=" + temp, "RUNNER_TEMP=" + temp,
+		"GITHUB_STEP_SUMMARY=" + summaryFile,
 	}
 	for name := range workflow.Env {
 		env = append(env, name+"="+settings[name])
 	}
 	for _, step := range workflow.Jobs.Check.Steps {
-		cmd := exec.CommandContext(t.Context(), "bash", "-e", "-c", step.Run)
+		cmd := exec.CommandContext(t.Context(), "/bin/bash", "-e", "-c", step.Run)
 		cmd.Dir = repository
 		cmd.Env = env
 		if os.Geteuid() == 0 {
@@ -66,7 +67,7 @@ func runWorkflow(t *testing.T, answer string, settings map[string]string) (summa
 }
 
 func TestStarterWorkflow(t *testing.T) {
-	if _, err := exec.LookPath("curl"); err != nil {
+	if !exists("/usr/bin/curl") { // TestMain has emptied PATH
 		t.Skip("curl is not installed")
 	}
 	l := mustOpen(t, manifestLab)
