@@ -129,7 +129,9 @@ func (b *gradebook) add(column lab.GradebookColumn, assignments ...*assignment) 
 			unknown = append(unknown, a.Name)
 		}
 		for i, g := range b.grades[a.ID] {
-			totals[i].Student, totals[i].File, totals[i].Person = g.person.Name, g.person.Name, g.person
+			totals[i].Student = g.person.Name
+			totals[i].File = g.person.Name
+			totals[i].Person = g.person
 			if a.countsFor(&g) {
 				totals[i].add(&g, worth)
 				b.noteUnfinished(&g, a)

@@ -64,7 +64,8 @@ func (*reader) quotaHolder(_ context.Context, w *rollout, p problem) (*corev1.Po
 	if match == nil {
 		return nil, nil
 	}
-	used, limited := amountsIn(match[2]), amountsIn(match[3])
+	used := amountsIn(match[2])
+	limited := amountsIn(match[3])
 	for _, pod := range w.old {
 		fits := true
 		for name, total := range amountsIn(match[1]) {

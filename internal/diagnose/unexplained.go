@@ -41,7 +41,9 @@ func (r *reader) unexplained(
 		}
 		for _, message := range messages {
 			reasons, _, _ := strings.Cut(message, " preemption: ")
-			p.Rule, p.Certain, p.Cause = "unschedulable", true, "The pod has no node. The scheduler reports: "+reasons
+			p.Rule = "unschedulable"
+			p.Certain = true
+			p.Cause = "The pod has no node. The scheduler reports: " + reasons
 		}
 		if e.Seconds.Int64 >= overdueSeconds || p.Certain && strings.Contains(strings.ToLower(p.Cause), "volume") {
 			overdue = append(overdue, p)

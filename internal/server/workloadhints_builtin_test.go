@@ -145,7 +145,8 @@ func TestHintsForBuiltInManifestsAreFollowedByEvents(t *testing.T) {
 					score.rejected++
 					continue
 				}
-				if score.created++; hint != "" {
+				score.created++
+				if hint != "" {
 					hints[label] = hint
 				}
 			}

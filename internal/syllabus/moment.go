@@ -90,9 +90,13 @@ func parseMoment(text string, line int, usual Moment, edge string) (Moment, erro
 	// Released schedules rely on a 24-hour time alone being on the week's first day.
 	if _, err := time.Parse("15:04", plain); err == nil {
 		m.rival = new(*cmp.Or(usual.rival, &usual))
-		m.rival.Clock, m.rival.Line = plain, line
+		m.rival.Clock = plain
+		m.rival.Line = line
 	} else if isOnlyTime(plain) {
-		m.Day, m.Weekday, m.Date, m.rival = usual.Day, usual.Weekday, usual.Date, usual.rival
+		m.Day = usual.Day
+		m.Weekday = usual.Weekday
+		m.Date = usual.Date
+		m.rival = usual.rival
 	}
 	if err := m.read(plain, edge); err != nil {
 		return Moment{}, fmt.Errorf("invalid time %q; %w", text, err)

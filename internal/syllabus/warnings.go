@@ -29,7 +29,8 @@ func Warnings(weeks []Week, start time.Time) (warnings []string) {
 				continue
 			}
 			other := *m.rival
-			other.Week, other.Clock = m.Week, m.Clock
+			other.Week = m.Week
+			other.Clock = m.Clock
 			if other.Local(start) != m.Local(start) {
 				warned[other.Line] = true
 				warnings = append(warnings, fmt.Sprintf("line %d: %s alone means the week's first day, %s, "+

@@ -60,13 +60,16 @@ func (r *review) tokensOf(result Result) []string {
 		depth += map[string]int{"(": 1, ")": -1}[token]
 		switch {
 		case isTitle:
-			part, partDepth = token, depth
+			part = token
+			partDepth = depth
 		case depth == 0 && inWith && slices.Contains([]string{"with", "recursive", ","}, previous):
 			part = strings.Trim(word, `"`)
 		case depth == 0 && word == "select":
-			part, inWith = "", false
+			part = ""
+			inWith = false
 		case depth < partDepth, depth == partDepth && word == "union":
-			part, partDepth = "", 0
+			part = ""
+			partDepth = 0
 		}
 		if !isTitle {
 			parts[part] = append(parts[part], token)

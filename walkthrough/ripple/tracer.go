@@ -72,7 +72,8 @@ func (t *Tracer) causesOf(ctx context.Context, id int64) ([]Row, error) {
 		return causesOf(ctx, t.DB, id)
 	}
 	for i := range chain {
-		chain[i].LabSetup, chain[i].LessonSetup = false, false // the query does not read them
+		chain[i].LabSetup = false // the query does not read them
+		chain[i].LessonSetup = false
 	}
 	return chain, nil
 }

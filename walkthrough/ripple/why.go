@@ -76,7 +76,7 @@ func PrintWhy(chain []Row, width int, out io.Writer) error {
 	return screen.Table(out, width, table)
 }
 
-// shortestBy is shortBy, but names a user other than the default one, because a narrow terminal must still show who wrote.
+// shortestBy is shortBy, but names a user other than the default one, which even a narrow terminal must show.
 func (r *Row) shortestBy() string {
 	if r.Foreign() && r.User != "admin" && r.User != localAdmin {
 		return r.User

@@ -74,6 +74,9 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 	open := []imagemodel.GuessKind{imagemodel.GuessedProgram, imagemodel.GuessedOpenPort, imagemodel.GuessedResponse}
 	closed := []imagemodel.GuessKind{imagemodel.GuessedProgram, imagemodel.GuessedClosedPort}
 	unknownFlag := append([]imagemodel.GuessKind{imagemodel.GuessedCommand}, open...)
+	notNamed := []imagemodel.GuessKind{
+		imagemodel.GuessedCommand, imagemodel.GuessedProgram, imagemodel.StatedClosedPort, imagemodel.GuessedClosedPort,
+	}
 	for name, test := range map[string]struct {
 		spec       corev1.Container
 		port       int32
@@ -85,7 +88,7 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 		"stated refusal": {shop, 80, "/", "refused", []imagemodel.GuessKind{imagemodel.StatedClosedPort}},
 		"omitted path":   {shop, 8080, "/new", "simulated response", response},
 		"arguments":      {withFlag, 80, "/", "simulated response", unknownFlag},
-		"port not named": {withFlag, 81, "/", "refused", append(unknownFlag[:2:2], imagemodel.StatedClosedPort, closed[1])},
+		"port not named": {withFlag, 81, "/", "refused", notNamed},
 		"placeholder":    {other, 80, "/", "simulated response", open},
 		"guessed ports":  {other, 81, "/", "refused", closed},
 		"known image":    {corev1.Container{Image: "nginx"}, 80, "/", "Welcome to nginx", nil},
@@ -107,7 +110,8 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 			if !slices.Equal(kinds, test.kinds) {
 				t.Errorf("got the guesses %v, want %v", kinds, test.kinds)
 			}
-			guesses := slices.DeleteFunc(kinds, func(k imagemodel.GuessKind) bool { return k == imagemodel.StatedClosedPort })
+			isStated := func(kind imagemodel.GuessKind) bool { return kind == imagemodel.StatedClosedPort }
+			guesses := slices.DeleteFunc(kinds, isStated)
 			if events := p.Report(t.Context()).Events; len(events) != min(1, len(guesses)) {
 				t.Errorf("got the events %+v", events)
 			}

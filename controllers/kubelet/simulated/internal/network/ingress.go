@@ -51,7 +51,8 @@ func (n *Network) serveIngress(r *Request) Response {
 	conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), d.Endpoint)
 	if err != nil {
 		response := backendError(err, ingressDialTimeout)
-		failed(response.Status, "the proxy could not connect to port %d of Service %s's pod", d.Endpoint.Port(), d.Service)
+		failed(response.Status, "the proxy could not connect to port %d of Service %s's pod",
+			d.Endpoint.Port(), d.Service)
 		return response
 	}
 	conn.Timeout = ingressReadTimeout
