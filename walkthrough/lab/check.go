@@ -30,12 +30,14 @@ func (l *Lab) hasPrivateQuery() bool {
 	return l.files["grade.sql"] != nil && !bytes.Equal(l.files["grade.sql"], l.checkQuery())
 }
 
-// hideAllBut hides the criteria that a student's check omits. Causes are reported only after a failure, so it keeps the
-// check's.
-func (h *Handin) hideAllBut(check *Handin) {
-	for i, r := range h.Results {
-		isSame := func(visible Result) bool { return visible.Criterion == r.Criterion }
-		h.Results[i].hidden = !slices.ContainsFunc(check.Results, isSame)
+// hideAllBut hides the criteria that the only student's check omits. Causes are reported only after a failure, so
+// it keeps the check's.
+func (c *Class) hideAllBut(check *Handin) {
+	h := &c.Handins[0]
+	for _, r := range h.Results {
+		if !slices.ContainsFunc(check.Results, func(visible Result) bool { return visible.Criterion == r.Criterion }) {
+			c.hidden = append(c.hidden, r.Criterion)
+		}
 	}
 	isCause := func(f manifests.Finding) bool { return f.Type == manifests.Failing }
 	causes := slices.DeleteFunc(check.Findings, func(f manifests.Finding) bool { return !isCause(f) })

@@ -120,7 +120,7 @@ func (c *Class) Gradescope(out io.Writer) error {
 			if r.Passed {
 				test.Status = "passed"
 			}
-			if r.hidden {
+			if slices.Contains(c.hidden, r.Criterion) {
 				test.Visibility = "after_published"
 			}
 			if r.Review != "" {

@@ -29,6 +29,7 @@ type Class struct {
 	Skipped []Skipped `json:"skipped,omitempty"`
 
 	doubtedImages []string
+	hidden        []string // the criteria that the student must not see until grades are published
 }
 
 // suffix is the extension of a submission file.

@@ -55,7 +55,7 @@ func (l *Lab) GradeOne(ctx context.Context, path string, limit time.Duration) (*
 	if err != nil {
 		return nil, err
 	}
-	class.Handins[0].hideAllBut(&checked.Handins[0])
+	class.hideAllBut(&checked.Handins[0])
 	return class, nil
 }
 

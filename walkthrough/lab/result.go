@@ -24,8 +24,6 @@ type Result struct {
 	Title      string `json:"title,omitempty"`      // Criterion with the student's names, if different
 	CommonSeen string `json:"commonSeen,omitempty"` // Seen with the names in the lab's files, if different
 	Review     string `json:"review,omitempty"`     // why the teacher should check the result
-
-	hidden bool // from the student, until grades are published
 }
 
 // Handin is the outcome for one submission.
