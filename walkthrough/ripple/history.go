@@ -36,7 +36,7 @@ const verbColumn = `CASE WHEN q.agent GLOB '* (inferred)'
 
 const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
 	q.at, q.user, q.agent, q.command, ` + verbColumn + `, q.path, q.cause_revision, q.cause_inferred, q.step,
-	` + inLabSetup + ` AS lab_setup, ` + inLessonSetup + ` AS lesson_setup, ` + reasonColumn + `,
+	` + setupColumns + `, ` + reasonColumn + `,
 	coalesce(r.resource || '/' || substr(kv.key, length(r.prefix) + 1), kv.key) AS object,
 	-- an object is written with its kind first; the rest of it need not be read
 	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,` + podColumns
@@ -51,11 +51,13 @@ const podColumns = `
 	` + restartColumn
 
 // inLabSetup is true up to the first revision of a lab's marker, as in the view lab.
-const inLabSetup = `kv.mod_revision <= coalesce(
+const inLabSetup = `q.revision <= coalesce(
 	(SELECT min(marker.mod_revision) FROM kv AS marker WHERE marker.key = '/registry/configmaps/kube-public/lab'), 0)`
 
-const inLessonSetup = `kv.mod_revision <= coalesce(
+const inLessonSetup = `q.revision <= coalesce(
 	(SELECT value + 0 FROM setting WHERE name = '` + dbfile.LessonSetupSetting + `'), 0)`
+
+const setupColumns = inLabSetup + ` AS lab_setup, ` + inLessonSetup + ` AS lesson_setup`
 
 const joined = `LEFT JOIN kv AS p ON p.id = kv.prev_id
 	LEFT JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix <= kv.key AND prefix = substr(kv.key, 1, length(prefix)))`

@@ -26,7 +26,11 @@ func TestLabSetupIsNotTheStudent(t *testing.T) {
 	for by, want := range map[string]int64{"lab-setup": prepared, "you": own} {
 		rows, err := ripple.Changes(t.Context(), w.Reader(), ripple.Filter{By: by})
 		if err != nil || len(rows) != 2 || rows[0].Revision != want {
-			t.Errorf("by %s: got %+v, %v; want two rows from revision %d", by, rows, err, want)
+			t.Fatalf("by %s: got %+v, %v; want two rows from revision %d", by, rows, err, want)
+		}
+		chain, err := ripple.Why(t.Context(), w.Reader(), rows[0].Key)
+		if err != nil || len(chain) != 1 || chain[0].Writer() != by {
+			t.Errorf("why %s: got %+v, %v; want one row by %s", rows[0].Key, chain, err, by)
 		}
 	}
 }

@@ -71,9 +71,5 @@ func (t *Tracer) causesOf(ctx context.Context, id int64) ([]Row, error) {
 	if chain == nil || chain[len(chain)-1].Cause != 0 {
 		return causesOf(ctx, t.DB, id)
 	}
-	for i := range chain {
-		chain[i].LabSetup = false // the query does not read them
-		chain[i].LessonSetup = false
-	}
 	return chain, nil
 }

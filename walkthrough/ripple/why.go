@@ -38,7 +38,7 @@ func readChain(ctx context.Context, db sqlx.QueryerContext, argument any, first 
 		)
 		SELECT coalesce(kv.id, 0) AS id, q.revision, coalesce(kv.sub, 0) AS sub, coalesce(kv.version, iif(q.verb IN ('create', 'import'), 1, 2)) AS version,
 			coalesce(kv.prev_id, 0) AS prev_id, coalesce(kv.key, q.key) AS key, q.at, q.user, q.agent, q.command, `+verbColumn+`, q.path, q.cause_revision, q.step,
-			q.cause_inferred, `+reasonColumn+`,
+			q.cause_inferred, `+setupColumns+`, `+reasonColumn+`,
 			coalesce((SELECT resource || '/' || substr(coalesce(kv.key, q.key), length(prefix) + 1) FROM resource
 				WHERE prefix = substr(coalesce(kv.key, q.key), 1, length(prefix)) ORDER BY length(prefix) DESC LIMIT 1), coalesce(kv.key, q.key)) AS object,
 			coalesce(substr(CAST(kv.value AS TEXT), 1, 80), '') AS kind, `+podColumns+`
