@@ -69,6 +69,7 @@ var corrections = map[string]string{
 	"366a159c394d6ce205c1259ec83ff5a0": "27e4c4973277ca2e387f487626fd7620", // 19 rejects a probe that cannot start
 	"bc2b79240fe1eb04f41bc89936a3e93a": "47336c945478203704cb1c761a2cde26", // 23 ends a step with the HPA's behavior
 	"bcfb710f041f94436a790943a8175d53": "8586c3b07c78996c8b165d64fadc2ba4", // 30 ends a step with crictl
+	"fe112042d65c3a74b52962dbb2c3d575": "38fdd73e3cf0b28241631ea377d5ed46", // 32 rejects a copied snapshot
 	"4c8b090a35222f776013ad0989a3cfeb": "f5ecce5090caeb2972edf53b0da9b1f6", // 6 checks the template's labels
 	"fc5e337fec2f00cdf5ee7984a8a25670": "69fc0e7470cb19c0582adc83ad142cc2", // 24 checks the template's labels
 	"4d395982a556ad84883d1064ca7cc50d": "85eb742730076302ae556829d0000223", // 38 checks the template's labels
