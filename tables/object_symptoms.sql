@@ -126,6 +126,9 @@ UNION ALL
 SELECT 'Note', rule.value, e.message, pod.key
 FROM live AS pod CROSS JOIN object_events AS e ON e.uid = pod.uid, json_each('["crash", "probe"]') AS rule
 WHERE reason = 'NotSimulated'
+  -- If the container crashes, such an Event is about an earlier one.
+  AND NOT (instr(e.message, 'the container keeps running') AND EXISTS (
+    SELECT * FROM container_crashes AS c WHERE c.key = pod.key AND e.subobject LIKE '%{' || c.container || '}'))
   AND NOT instr((SELECT json FROM all_objects WHERE key = pod.key), '"ContainerStatusUnknown"');
 
 -- crash_logs: one row per row of container_crashes whose log is stored, with the end of that log.
