@@ -63,6 +63,9 @@ func TestInvalidRecordings(t *testing.T) {
 		"ignore request GET /a?b\n":  "without a query",
 		"$ a\n\nignore order\n$ b\n": "line 3: put",
 		formatHeader + "two\n":       "invalid recording format",
+
+		"# kuberow recording, format: 5\n$ a\n": `"# kuberow recording, format 5"`,
+		"#Kuberow recording format2\n$ a\n":     `"# kuberow recording, format 2"`,
 	} {
 		if _, err := parseDocument("r.txt", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)

@@ -101,6 +101,9 @@ func (p *parser) line(n int, line string) (err error) {
 	case strings.HasPrefix(squeeze(line), formatHeader) && kind != "": // a missed header would make the file lenient
 		p.file.format, err = parseFormat(squeeze(line)[len(formatHeader):])
 		return err
+	case resemblesHeader().MatchString(squeeze(line)) && kind != "":
+		format := resemblesHeader().FindStringSubmatch(squeeze(line))[1]
+		return fmt.Errorf("invalid header; write %q", formatHeader+format)
 	case strings.HasPrefix(squeeze(line), simulationHeader) && kind != "":
 		p.file.simulation, err = parseSimulation(squeeze(line)[len(simulationHeader):])
 		return err

@@ -26,6 +26,8 @@ const (
 	currentFormat = recording.TerminalFormat
 )
 
+var resemblesHeader = lazyregexp.New(`(?i)^# ?kuberow recording\W*format\W*(\d+)\W*$`)
+
 func parseFormat(text string) (int, error) {
 	format, err := strconv.Atoi(text)
 	if err != nil || format < 1 {
