@@ -66,7 +66,7 @@ func TestTerminalLayout(t *testing.T) {
 	if got := m.Contents(screen.Screen{}); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	want = "B\n\n- `a|b`\n  - Effect: Does a lot of things\n  - Default: on\n- c\n  - Default: off\n\n" +
+	want = "B\n\n- Flag: `a|b`\n  - Effect: Does a lot of things\n  - Default: on\n- Flag: c\n  - Default: off\n\n" +
 		"See A.\n\nRelated pages: a\n"
 	if got := m.Text(m.Page("docs/b.md"), screen.Screen{Width: 40}); got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -7,6 +7,9 @@ import (
 	tableast "github.com/yuin/goldmark/extension/ast"
 )
 
+// guideHeading begins the part of the index page that lists the pages for a newcomer.
+const guideHeading = "Guide"
+
 // Group is a heading of the index page, with the pages that are listed below it.
 type Group struct {
 	Title   string
@@ -34,14 +37,19 @@ func (g Group) after(p *Page) *Entry {
 	return nil
 }
 
-// navigation reads the groups, and sets each page's summary. The last groups have the pages that the index omits.
+// navigation reads the groups, and sets each page's summary and inGuide.
+// The last groups have the pages that the index omits.
 func (m *Manual) navigation() []Group {
 	index := m.Page(indexPage)
 	groups := []Group{{Title: index.Title}}
+	inGuide := false
 	for _, n := range descendants(index.document) {
 		switch n.Kind() {
 		case ast.KindHeading:
 			groups = append(groups, Group{Title: index.textOf(n)})
+			if heading, ok := n.(*ast.Heading); ok && heading.Level == 2 {
+				inGuide = index.textOf(n) == guideHeading
+			}
 		case ast.KindListItem, tableast.KindTableRow:
 			links := linksIn(n)
 			if len(links) == 0 {
@@ -51,6 +59,7 @@ func (m *Manual) navigation() []Group {
 			if page, _ := m.target(links[0]); page != nil && !group.Has(page) {
 				group.Entries = append(group.Entries, Entry{index.textOf(links[0]), page})
 				page.summary += index.textOf(n) + " "
+				page.inGuide = page.inGuide || inGuide
 			}
 		}
 	}

@@ -28,6 +28,7 @@ type Page struct {
 	source   []byte
 	document ast.Node
 	summary  string // what the index page says about it
+	inGuide  bool   // whether the index page lists it under guideHeading
 }
 
 // Section is a heading and the text up to the next one.

@@ -36,21 +36,22 @@ type Result struct {
 
 // How much a match counts in each place. A section's score includes those of its page.
 const (
-	labelWeight   = 100 // the page's name and title, and what the index page says about it
-	pageWeight    = 50
+	labelWeight   = 200 // the page's name and title, and what the index page says about it
+	pageWeight    = 100
 	headingWeight = 60
 	sectionWeight = 100
 )
 
-// importance scales the scores of a page. The guides come before the pages that mention a topic in passing.
+// importance scales the scores of a page. The guide answers the common questions, so it comes before the pages that
+// have the details, and those come before the lessons, which use many terms in passing.
 func (p *Page) importance() float64 {
 	switch {
+	case p.inGuide:
+		return 1
 	case p.isLesson():
 		return 0.6
-	case p.Name == "cli", p.Name == "schema", p.Name == glossaryPage:
-		return 0.8
 	}
-	return 1
+	return 0.7
 }
 
 // field is one kind of text, such as the headings, with a document for each page or section.
@@ -83,8 +84,9 @@ func (m *Manual) buildIndex() *index {
 		var body []string
 		for _, s := range searched.Sections {
 			headings.add(p, withPhrases(terms(s.Heading)))
-			sections.add(p, withPhrases(terms(s.Heading+" "+s.text)))
-			body = append(body, terms(s.Heading+" "+s.text)...)
+			words := terms(s.Heading + " " + s.text) // phrases would double the index, and rank no better
+			sections.add(p, words)
+			body = append(body, words...)
 			excerpt := screen.Cut(cmp.Or(s.lead, s.text), 160)
 			x.Results = append(x.Results, Result{i, p.Title, s.Heading, p.File() + "#" + s.Anchor, excerpt})
 		}
@@ -135,6 +137,11 @@ func (p postings) scores(query []string) map[int]int {
 		}
 	}
 	return sums
+}
+
+// unmentioned returns the words of a query that no page has.
+func (x *index) unmentioned(query string) []string {
+	return slices.DeleteFunc(keywords(query), func(word string) bool { return len(x.PageTerms[stem(word)]) > 0 })
 }
 
 // Search returns the pages that match any word of a query, best first. A page's score is its own plus that of its

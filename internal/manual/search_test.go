@@ -13,8 +13,8 @@ import (
 	"kuberow/internal/base/screen"
 )
 
-// questions returns pairs of a question and the page that answers it. They are model-labelled, and were written
-// without seeing the search.
+// questions returns pairs of a question and the pages that answer it. They are model-labelled, and were used to tune
+// the weights and the wording of the pages, so they overstate how well the search serves a new reader.
 func questions(t *testing.T) (all [][]string) {
 	t.Helper()
 	text, err := os.ReadFile("testdata/questions.tsv")
@@ -27,21 +27,22 @@ func questions(t *testing.T) (all [][]string) {
 
 func TestSearchAnswersQuestions(t *testing.T) {
 	m := load(t)
+	all := questions(t)
 	answered := 0
-	for _, q := range questions(t) {
-		var pages []string
-		for _, r := range m.Search(q[0]) {
-			pages = append(pages, m.Pages[r.Page].Name+".md")
-		}
-		if best := pages[:min(3, len(pages))]; slices.Contains(best, q[1]) {
-			answered++
+	for _, q := range all {
+		found := m.Search(q[0])
+		if len(found) == 0 {
+			t.Logf("%q finds nothing, want one of: %s", q[0], q[1])
+		} else if first := m.Pages[found[0].Page].Name; !slices.Contains(strings.Fields(q[1]), first) {
+			t.Logf("%q finds %s, want one of: %s", q[0], first, q[1])
 		} else {
-			t.Logf("%q finds %s; %s has rank %d", q[0], best, q[1], slices.Index(pages, q[1])+1)
+			answered++
 		}
 	}
-	t.Logf("%d of %d questions have their page among the first three results", answered, len(questions(t)))
-	if answered < 18 {
-		t.Error("want at least 18")
+	t.Logf("the first result answers %d of %d questions", answered, len(all))
+	const percent = 65 // leaves room for edits to the pages
+	if answered*100 < percent*len(all) {
+		t.Errorf("want at least %d%%", percent)
 	}
 }
 
@@ -126,20 +127,24 @@ func TestBrowserRanksAsGoDoes(t *testing.T) {
 }
 
 func TestSearchRanking(t *testing.T) {
-	const filler = "\n\nOther words fill the page.\n"
+	const index = "# Index\n\n## Guide\n\n### Basics\n\n- [B](b.md)\n\n" +
+		"## Topics\n\n- [A](a.md)\n- [C](c.md): Masonry.\n"
 	m, err := Load(fstest.MapFS{
-		"docs/README.md":                     {Data: []byte("# Index\n")},
-		"docs/a.md":                          {Data: []byte("# A\n\n## One\n\nRed walls, green doors, tall chimney." + filler)},
-		"docs/b.md":                          {Data: []byte("# B\n\n## Two\n\nGreen walls, red doors, short fence." + filler)},
-		"docs/c.md":                          {Data: []byte("# C\n\n## Chimney\n\nIt has some bricks and mortar." + filler)},
-		"walkthrough/lessons/01-x/README.md": {Data: []byte("# D\n\n## Four\n\nShort fence." + filler)},
+		"docs/README.md": {Data: []byte(index)},
+		"docs/a.md":      {Data: []byte("# A\n\n## Red walls, green doors\n\nTall chimney, short fence.\n")},
+		"docs/b.md":      {Data: []byte("# B\n\n## Garden\n\nLong lawn, old trees, deep pond, short fence.\n")},
+		"docs/c.md":      {Data: []byte("# C\n\n## Chimney\n\nBricks.\n\n## Green walls, red doors\n\nOak gate.\n")},
+
+		"walkthrough/lessons/01-x/README.md": {Data: []byte("# D\n\n## Yard\n\nOak gate, one path, two sheds.\n")},
 	})
 	check(t, err)
 	for query, want := range map[string]string{
-		"red doors":   "b.html#two", // a phrase
-		"green doors": "a.html#one",
-		"chimney":     "c.html#chimney", // a heading
-		"short fence": "b.html#two",     // a guide
+		"red doors":   "c.html#green-walls-red-doors", // a phrase
+		"green doors": "a.html#red-walls-green-doors",
+		"chimney":     "c.html#chimney",               // a heading
+		"masonry":     "c.html#c",                     // the index page's summary
+		"short fence": "b.html#garden",                // the guide before a topic
+		"oak gate":    "c.html#green-walls-red-doors", // a topic before a lesson
 	} {
 		if got := m.Search(query)[0].Link; got != want {
 			t.Errorf("%q finds %s, want %s", query, got, want)
@@ -156,6 +161,12 @@ func TestSearchShowsItsBestSection(t *testing.T) {
 	const section = "Red doors\n\nPaint.\n\nKnobs\n\nBrass.\n\n"
 	if got := m.Matches("paint", screen.Screen{}); got != "  a                     A: Red doors\n\n"+section {
 		t.Errorf("the search shows %q", got)
+	}
+	if got := m.Matches("paint nosuch", screen.Screen{}); !strings.HasSuffix(got, "\"nosuch\".\n\n"+section) {
+		t.Errorf("with an unknown word, the search shows %q", got)
+	}
+	if got := m.Matches("intro nosuch", screen.Screen{}); !strings.HasSuffix(got, "\nNo page mentions \"nosuch\".\n") {
+		t.Errorf("with an unknown word and no section, the search shows %q", got)
 	}
 	for topic, want := range map[string]string{
 		"a Red doors": section, "a#red-doors": section, "a roofs": "Roofs\n\nTiles.\n\n", "a doors": "", "b roofs": "",

@@ -35,7 +35,8 @@ func (m *Manual) Contents(on screen.Screen) string {
 	return b.String()
 }
 
-// Matches lists the best results of a search, and shows the first. It returns "" if there are none.
+// Matches lists the best results of a search, names the words that it did not find, and shows the first result.
+// It returns "" if there are no results.
 func (m *Manual) Matches(query string, on screen.Screen) string {
 	var b strings.Builder
 	found := m.Search(query)
@@ -47,11 +48,18 @@ func (m *Manual) Matches(query string, on screen.Screen) string {
 			b.WriteString(screen.Wrap(r.Excerpt+".", strings.Repeat(" ", nameWidth+3), widthOf(on)) + "\n")
 		}
 	}
-	if len(found) > 0 && !isTerm {
-		_, anchor, _ := strings.Cut(found[0].Link, "#")
-		b.WriteString("\n" + m.sectionText(m.Pages[found[0].Page], anchor, on))
+	if len(found) == 0 || isTerm {
+		return b.String()
 	}
-	return b.String()
+	page := m.Pages[found[0].Page]
+	_, anchor, _ := strings.Cut(found[0].Link, "#")
+	if missing := m.index().unmentioned(query); len(missing) > 0 {
+		fmt.Fprintf(&b, "\nNo page mentions \"%s\".\n", strings.Join(missing, `" or "`))
+		if anchor == page.Sections[0].Anchor { // the whole page would push that line off the screen
+			return b.String()
+		}
+	}
+	return b.String() + "\n" + m.sectionText(page, anchor, on)
 }
 
 // SectionText lays out the section that a page's name and a heading identify, as in "sql joins" or "sql#joins", or
@@ -175,10 +183,14 @@ func (p *Page) asList(table *tableast.Table) string {
 	headings := p.cells(table.FirstChild())
 	for row := table.FirstChild().NextSibling(); row != nil; row = row.NextSibling() {
 		for i, cell := range p.cells(row) {
+			label := ""
+			if headings[i] != "" {
+				label = headings[i] + ": "
+			}
 			if i == 0 {
-				fmt.Fprintf(&b, "- %s\n", cell)
+				fmt.Fprintf(&b, "- %s%s\n", label, cell)
 			} else if cell != "" {
-				fmt.Fprintf(&b, "  - %s: %s\n", headings[i], cell)
+				fmt.Fprintf(&b, "  - %s%s\n", label, cell)
 			}
 		}
 	}

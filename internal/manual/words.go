@@ -7,9 +7,10 @@ import (
 
 // The browser gets these rules with the index, and applies them in static/search.js.
 
-var stopWords = strings.Fields(`a an and are as at be by can could do does for from has have how i if in into is it its
-	me my of on or our s should so t that the their them there they this to was we what when where which will with
-	would you your`)
+// stopWords say nothing about a topic. An apostrophe ends a word, so "doesn't" is "doesn" and "t".
+var stopWords = strings.Fields(`a about am an and any are as at be but by can could did didn do does doesn don for
+	from has have how i if in into is isn it its just me my need of on or our s should so some t than that the their
+	them then there they this to want was we what when where which will with won would you your`)
 
 // suffixRules are applied in steps. In each, the first suffix that matches and leaves minStem letters is replaced.
 var suffixRules = [][][2]string{
