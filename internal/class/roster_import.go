@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"kuberow/walkthrough/lab"
 )
 
@@ -31,8 +33,10 @@ func (h *hub) importRoster(roster *lab.Roster, preview bool) (*rosterPlan, error
 	if err != nil {
 		return nil, err
 	}
-	for i := range people {
-		if people[i], err = tidy(people[i]); err != nil {
+	formerNames := make([]string, len(people))
+	for i, p := range people {
+		formerNames[i] = norm.NFC.String(roster.FormerName(p))
+		if people[i], err = tidy(p); err != nil {
 			return nil, err
 		}
 	}
@@ -42,7 +46,7 @@ func (h *hub) importRoster(roster *lab.Roster, preview bool) (*rosterPlan, error
 	if err != nil {
 		return nil, err
 	}
-	plan, err := planImport(people, existing)
+	plan, err := planImport(people, formerNames, existing)
 	if err == nil {
 		err = h.checkRoom(len(plan.Added))
 	}
@@ -52,11 +56,17 @@ func (h *hub) importRoster(roster *lab.Roster, preview bool) (*rosterPlan, error
 	return plan, h.storeMembers(slices.Concat(plan.Updated, plan.Added))
 }
 
-func planImport(people []lab.Person, existing []member) (*rosterPlan, error) {
+// planImport also recognizes each person by the name under which an earlier release would have imported them.
+func planImport(people []lab.Person, formerNames []string, existing []member) (*rosterPlan, error) {
 	plan := new(rosterPlan)
 	listed := map[int64]lab.Person{} // by the ID of the member
-	for _, p := range people {
+	for i, p := range people {
+		former := p
+		former.Name = formerNames[i]
 		matches := matchesOf(p, existing)
+		if len(matches) == 0 {
+			matches = matchesOf(former, existing)
+		}
 		if len(matches) == 0 {
 			m := member{Person: p}
 			m.Name = distinctName(p, people, existing)
@@ -77,8 +87,7 @@ func planImport(people []lab.Person, existing []member) (*rosterPlan, error) {
 		}
 		// A number alone may be a row number, or come from another system.
 		sameName := p.IsCalled(m.Name) || p.IsCalled(m.plainName()) || describe(p) == m.Name || p.Name == p.Number
-		lacksSurname := strings.HasPrefix(p.Name, m.plainName()+" ") // as earlier releases imported Name and Surname
-		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName && !lacksSurname {
+		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName && !former.IsCalled(m.plainName()) {
 			return nil, fmt.Errorf("the file's %s has the ID of the student %s, but another name; correct one of them",
 				describe(p), describe(m.Person))
 		}

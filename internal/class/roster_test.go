@@ -84,13 +84,22 @@ func TestRosterKeepsSurnames(t *testing.T) {
 }
 
 func TestStudentImportedWithoutASurnameIsRecognized(t *testing.T) {
-	c := newCourse(t)
-	const file = "Name,Surname,ID\nBo,Li,7\nBo,King,8\n"
-	c.must("POST roster?lastName=0", file)
-	before := c.must("GET links.csv", "")
-	expect(t, c.asStaff(c.key, "POST roster", file), 200, `"inFile":"Bo King"`)
-	if after := c.must("GET links.csv", ""); after != before {
-		t.Errorf("importing again changed the roster:\n%s", after)
+	for _, file := range []string{"Name,Surname,ID\nBo,Li,7\nBo,King,8\n", "Name,Surname\nAda,Li\nBo,King\n"} {
+		c := newCourse(t)
+		c.must("POST roster?lastName=0", file)
+		before := c.must("GET links.csv", "")
+		expect(t, c.asStaff(c.key, "POST roster", file), 200, `"inFile":"Bo King"`)
+		if after := c.must("GET links.csv", ""); after != before {
+			t.Errorf("importing %q again changed the roster:\n%s", file, after)
+		}
+	}
+}
+
+func TestFullNameIsNotTakenForAFirstName(t *testing.T) {
+	for _, file := range []string{"Name\nBo King\n", "First name,Last name\nBo,King\n"} {
+		c := newCourse(t)
+		c.must("POST roster", "Name\nBo\n")
+		expect(t, c.asStaff(c.key, "POST roster", file), 200, `"updated":null,"unchanged":null`)
 	}
 }
 

@@ -188,6 +188,18 @@ func (r *Roster) People() ([]Person, error) {
 
 const maxRosterRows = 5000
 
+// FormerName returns the name that earlier releases imported for one of [Roster.People]. They ignored a last name
+// beside a column such as Name.
+func (r *Roster) FormerName(p Person) string {
+	for _, s := range r.g.students {
+		column, hasName := s.sources[fieldName]
+		if s.person == p && hasName && r.g.roles[column] == fullName {
+			return cleanValue(r.g.rows[s.row], column)
+		}
+	}
+	return p.Name
+}
+
 // isCanvasTestStudent recognizes the account behind Canvas's Student View, whose login is a hash.
 func isCanvasTestStudent(p Person) bool {
 	named := p.Name == "Student, Test" || p.Name == "Test Student"
