@@ -78,8 +78,10 @@ func (h *privateHome) goBins(env []string) (bins []string) {
 	return bins
 }
 
-// goInstall is loose, to match $(GO) install and ["go", "install"] too. A needless match only costs time.
-var goInstall = lazyregexp.New(`(?i)\bgo.*(\binstall\b|\bbuild\b.*\bgo(path|bin|/bin))`)
+// goInstall matches the commands that install a program, or that run Go code, which could. It is loose, to match
+// $(GO) install and ["go", "install"] too. A needless match only costs time.
+var goInstall = lazyregexp.New(`(?i)\bgo.*(\binstall\b|\bbuild\b.*\bgo(path|bin|/bin))|` +
+	`\bgo\W+(generate|run|test|tool)\b`)
 
 // findGoPrograms returns the programs that must be copied, because go install refuses to replace a script. Copying all
 // of them in every run would take too long.

@@ -43,6 +43,8 @@ func TestGoInstallReplacesAProgramOfTheUser(t *testing.T) {
 	for _, script := range []string{
 		"verb=install\ngo $verb",                              // which only the program's origin reveals
 		"name=other; echo module $name >go.mod; go install .", // which only the text reveals
+		// A program that go starts can install any other.
+		"verb=install\nname=other; echo module $name >go.mod; echo //go:generate go $verb >>main.go\ngo generate",
 	} {
 		runTest(t, append(user, "VERSION=new"), source+script+`
 			test "$(~/go/bin/$name 2>&1)" = new`)
