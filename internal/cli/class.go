@@ -80,9 +80,11 @@ flags, but not where it listens.
 WORK is an exercise to assign. The teacher's page can assign more.
 ` + whichExercise,
 		Example: `  kuberow class serve 1 2 repair
-  kuberow class serve --schedule semester --start 2030-09-02 --time-zone Europe/Berlin
+  kuberow class serve --schedule semester --start 2030-09-02 \
+    --time-zone Europe/Berlin
   kuberow class serve --url https://class.example.org/ ./week-3
-  kuberow class serve --bind-address 0.0.0.0 --tls-cert-file cert.pem --tls-private-key-file key.pem`,
+  kuberow class serve --bind-address 0.0.0.0 \
+    --tls-cert-file cert.pem --tls-private-key-file key.pem`,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Assign = args
 			if err := o.complete(c); err != nil {
@@ -133,7 +135,8 @@ func (o *classOptions) addFlags(c *cobra.Command) {
 	f.StringArrayVar(&o.Engines, "engine", nil, "Docker host or context; repeat it to spread students over several")
 	f.StringVar(&o.Image, "image", engine.DefaultImage, "Image of the students' containers")
 	f.StringVar(&o.Runtime, "runtime", "", "OCI runtime of the containers, such as runsc (default: the engine's)")
-	f.StringArrayVar(&o.Binaries, "linux-binary", nil, "kuberow for the engine's architecture (default: this program)")
+	f.StringArrayVar(&o.Binaries, "linux-binary", nil,
+		"Linux build of kuberow for the containers, if the engine's system or CPU differs (default: this program)")
 	f.IntVar(&o.MaxStudents, "max-students", 60, "Number of students who can join")
 	f.Int64Var(&o.memoryMiB, "memory", 512, "Memory limit per student in MiB, including their files")
 	f.Int64Var(&o.diskMiB, "disk", 128, "Size of a student's home directory in MiB")

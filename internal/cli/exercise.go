@@ -14,8 +14,8 @@ const whichExercise = `
   19, lesson-19                  a built-in lesson
   repair                         a built-in lab
   drill:7, drill-7               the drill with this seed
-  drill-7-faults-2               the same with --faults 2
-  admin-drill:7, admin-drill-7   the same with --level admin
+  drill-7-faults-2               the same drill with two faults
+  admin-drill:7, admin-drill-7   a drill that breaks the cluster itself
   ./week-3, week-3.zip           a lesson, lab or scenario: folder, archive or Git URL`
 
 // control returns a command that sends an action to the lesson or drill whose shell it runs in.
