@@ -58,9 +58,7 @@ func (c connection) describe() problem {
 	case fault == trace.PolicyFault:
 		p.Rule = "blocked-connection"
 	}
-	if c.Namespace != "default" {
-		p.Command += " -n " + c.Namespace
-	}
+	p.Command = withNamespace(p.Command, c.Namespace)
 	return p
 }
 
