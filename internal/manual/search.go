@@ -37,9 +37,10 @@ type Result struct {
 // How much a match counts in each place. A section's score includes those of its page.
 const (
 	labelWeight   = 200 // the page's name and title, and what the index page says about it
-	pageWeight    = 100
-	headingWeight = 60
+	pageWeight    = 130
+	headingWeight = 50
 	sectionWeight = 100
+	phraseWeight  = 50 // for two words of the query that are also neighbors in a section
 )
 
 // importance scales the scores of a page. The guide answers the common questions, so it comes before the pages that
@@ -51,7 +52,7 @@ func (p *Page) importance() float64 {
 	case p.isLesson():
 		return 0.6
 	}
-	return 0.7
+	return 0.75
 }
 
 // field is one kind of text, such as the headings, with a document for each page or section.
@@ -70,7 +71,7 @@ func (m *Manual) buildIndex() *index {
 		PageTerms: postings{}, SectionTerms: postings{}, Definitions: m.definitions(),
 		StopWords: stopWords, SuffixRules: suffixRules, MinStem: minStem,
 	}
-	var labels, bodies, headings, sections field
+	var labels, bodies, headings, sections, pairs field
 	for i, p := range m.Pages {
 		if p.Name == indexPage { // its sentences count for the pages that they describe
 			labels.add(p, nil)
@@ -84,8 +85,9 @@ func (m *Manual) buildIndex() *index {
 		var body []string
 		for _, s := range searched.Sections {
 			headings.add(p, withPhrases(terms(s.Heading)))
-			words := terms(s.Heading + " " + s.text) // phrases would double the index, and rank no better
+			words := terms(s.Heading + " " + s.text)
 			sections.add(p, words)
+			pairs.add(p, phrases(words))
 			body = append(body, words...)
 			excerpt := screen.Cut(cmp.Or(s.lead, s.text), 160)
 			x.Results = append(x.Results, Result{i, p.Title, s.Heading, p.File() + "#" + s.Anchor, excerpt})
@@ -98,6 +100,7 @@ func (m *Manual) buildIndex() *index {
 	x.PageTerms.add(bodies, pageWeight)
 	x.SectionTerms.add(headings, headingWeight)
 	x.SectionTerms.add(sections, sectionWeight)
+	x.SectionTerms.add(pairs, phraseWeight)
 	return x
 }
 

@@ -152,6 +152,20 @@ func TestSearchRanking(t *testing.T) {
 	}
 }
 
+func TestPhraseInTextOutranksScatteredWords(t *testing.T) {
+	m, err := Load(fstest.MapFS{
+		"docs/README.md": {Data: []byte("# Index\n")},
+		"docs/x.md":      {Data: []byte("# X\n\nRed walls, green doors.\n")},
+		"docs/y.md":      {Data: []byte("# Y\n\nGreen walls, red doors.\n")},
+	})
+	check(t, err)
+	for query, want := range map[string]string{"green doors": "X", "red doors": "Y"} {
+		if got := m.Search(query)[0].Title; got != want {
+			t.Errorf("%q finds %s, want %s", query, got, want)
+		}
+	}
+}
+
 func TestSearchShowsItsBestSection(t *testing.T) {
 	m, err := Load(fstest.MapFS{
 		"docs/README.md": {Data: []byte("# Index\n")},

@@ -30,14 +30,15 @@ func terms(text string) (stems []string) {
 	return stems
 }
 
-// withPhrases adds each pair of neighboring terms as a term, so that a phrase outranks its words in other places.
-func withPhrases(stems []string) []string {
-	all := slices.Clone(stems)
+// phrases returns each pair of neighboring terms as a term, so that a phrase outranks its words in other places.
+func phrases(stems []string) (pairs []string) {
 	for i := 1; i < len(stems); i++ {
-		all = append(all, stems[i-1]+" "+stems[i])
+		pairs = append(pairs, stems[i-1]+" "+stems[i])
 	}
-	return all
+	return pairs
 }
+
+func withPhrases(stems []string) []string { return slices.Concat(stems, phrases(stems)) }
 
 // keywords returns a text's words in lower case, without stop words.
 func keywords(text string) []string {
