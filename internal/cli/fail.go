@@ -115,6 +115,6 @@ Annotations on a pod or pod template give finer control. Each key starts with
 kuberow.dev/simulate- and may end with .CONTAINER:
 ` + yaml.String() + `Nodes have one annotation: kuberow.dev/simulate-failure: silent
 
-Only virtual nodes and their pods can fail in this way. With Docker pods, image
-pulls and crashes are real: use kubectl exec to stop a process.`
+Real nodes and their pods cannot fail in this way. With Docker pods, image pulls
+and crashes are real: use kubectl exec to stop a process.`
 }

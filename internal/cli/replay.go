@@ -41,7 +41,7 @@ share their shell, as in a terminal. The cluster is new and simulated, unless yo
 
 The exit status is 1 if anything differs. Everything is compared except what the cluster chose, readings of the clock,
 and what differed between runs. To find that, --update runs the commands three to six times, or once on a server of
-your own. It leaves a file that passes unchanged. Files of older formats keep their rules until --update converts them.
+your own. It leaves a file that passes unchanged. Files of older formats keep their rules; see kuberow docs upgrading.
 
 A command that ends in &, such as a controller, runs until the end of the file. After each command, replay waits until
 it stops writing, and compares its last write to each object. A hot loop fails the replay.
