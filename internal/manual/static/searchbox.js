@@ -8,11 +8,18 @@ const resultPane = /** @type {HTMLElement} */ (document.querySelector('#search-r
 const [searchStatus, resultList] = resultPane.children;
 /** @type {SearchIndex | undefined} */
 let searchIndex;
+let enteredQuery = ''; // the query on which Enter was pressed before the index had loaded
 
 /** search-index.js calls this. @param {SearchIndex} index */
 function useIndex(index) {
   searchIndex = index;
   showResults();
+  if (enteredQuery === searchBox.value) openFirstResult();
+}
+
+function openFirstResult() {
+  if (!searchIndex) enteredQuery = searchBox.value;
+  else if (!resultPane.hidden) resultList.querySelector('a')?.click();
 }
 
 function loadIndex() {
@@ -51,6 +58,6 @@ function closeResults() {
 searchBox.addEventListener('input', loadIndex, { once: true });
 searchBox.addEventListener('input', showResults);
 searchBox.addEventListener('keydown', event => {
-  if (event.key === 'Enter' && !resultPane.hidden) resultList.querySelector('a')?.click();
+  if (event.key === 'Enter') openFirstResult();
   if (event.key === 'Escape') closeResults();
 });

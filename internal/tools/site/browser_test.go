@@ -202,6 +202,14 @@ func (b *browser) openFrontPage() {
 	b.audit("light")
 }
 
+// searchAtOnce presses Enter in the same task as the first input, so the index cannot have loaded yet.
+func (b *browser) searchAtOnce() {
+	b.open("install.html")
+	b.eval(`searchBox.value = 'starting over', searchBox.dispatchEvent(new Event('input')),
+		searchBox.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter' }))`)
+	b.await(`location.hash === '#starting-over'`)
+}
+
 // BenchmarkFirstResult opens a chapter with nothing cached, and runs its first query.
 func BenchmarkFirstResult(b *testing.B) {
 	tab := newBrowser(b, buildSite(b))

@@ -105,6 +105,7 @@ func TestBook(t *testing.T) {
 		b.watchTimeline("3-controllers.html", "scheduled")
 		b.watchTimeline("6-deletion.html", "terminating")
 		b.openFrontPage()
+		b.searchAtOnce()
 	})
 }
 
