@@ -56,7 +56,8 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 		f.StringVar(&c.Join, "join", "", "Join a cluster with the token printed by kuberow member add")
 		f.BoolVar(&c.Lab, "lab", false,
 			"Allow kuberow raft to partition or pause this member and to drop or delay its messages. A "+
-				"partitioned leader then does not step down, and appends writes that are never committed")
+				"partitioned leader then does not step down, and appends writes that are never committed. "+
+				"This is unrelated to kuberow lab")
 		f.BoolVar(&c.Lab, "raft-faults", false, "Same as --lab")
 		f.BoolVar(&c.ForceNewCluster, "force-new-cluster", false,
 			"Recover from permanent quorum loss by removing all other members; use for one start only")
@@ -93,8 +94,8 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 				"new cluster, Docker if reachable)")
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
 			"Simulated pods: full (commands and probes can fail) or ready (probes pass, and only trivial commands "+
-				"exit); a cluster remembers its mode (default full; ready for --ephemeral and for clusters older "+
-				"than this flag)")
+				"exit); a cluster remembers its mode (default full; ready for --ephemeral, and for a cluster of "+
+				"an earlier release that stored none)")
 		f.BoolVar(&c.SeparateNodes, "separate-nodes", false,
 			"Give each node its own disk, address and log files, instead of those of the machine that runs Docker. "+
 				"Implies pods on Docker; only a new cluster can take this flag, and keeps it")
