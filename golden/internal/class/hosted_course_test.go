@@ -88,23 +88,23 @@ func followChapter(s *student, name string) {
 	steps, err := book.Steps(text)
 	check(s.t, err)
 	server := regexp.MustCompile("```sh\n(.*)\n```").FindStringSubmatchIndex(text)
+	hasMembers := false
 	for _, step := range slices.DeleteFunc(steps, func(step book.Step) bool { return step.Upstream }) {
-		if server != nil && step.Offset > server[0] {
+		if server != nil && !hasMembers && step.Offset > server[0] {
 			second := s.secondTerminal()
 			second.press(text[server[2]:server[3]] + "\r")
 			eventually(s.t, "the members to start", func() (bool, any) {
 				out := s.run("for i in 1 2 3; do kubectl --kubeconfig members/$i/kubeconfig get node/node-1; done 2>&1")
 				return strings.Count(out, " Ready") == 3, &second.screen
 			})
-			server = nil
+			hasMembers = true
 		}
 		var out string
 		switch step.Kind {
 		case book.Command:
 			out = s.runScript(step.Text)
 		case book.Query:
-			dir := filepath.Dir(step.Database())
-			out = s.runScript(fmt.Sprintf("kuberow sql --data-dir %s <<'END'\n%s\nEND", dir, step.Text))
+			out = queryChapter(s, step, hasMembers)
 		default:
 			continue
 		}
@@ -113,4 +113,15 @@ func followChapter(s *student, name string) {
 			s.t.Errorf("%s\nprinted:\n%s\nwhere the book has:\n%s", step.Text, out, step.Output)
 		}
 	}
+}
+
+// queryChapter waits for a row if the query reads one of several members, because a member's file can lag behind the
+// leader's. After a partition ends, it does so until the next heartbeat.
+func queryChapter(s *student, step book.Step, hasMembers bool) (out string) {
+	dir := filepath.Dir(step.Database())
+	eventually(s.t, "a row from "+dir, func() (bool, any) {
+		out = s.runScript(fmt.Sprintf("kuberow sql --data-dir %s <<'END'\n%s\nEND", dir, step.Text))
+		return !hasMembers || out != "" || step.Output == "", step.Text
+	})
+	return out
 }
