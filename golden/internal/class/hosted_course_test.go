@@ -115,8 +115,8 @@ func followChapter(s *student, name string) {
 	}
 }
 
-// queryChapter waits for a row if the query reads one of several members, because a member's file can lag behind the
-// leader's. After a partition ends, it does so until the next heartbeat.
+// queryChapter runs a query. If the cluster has several members, it waits for a row, because a member that was
+// partitioned gets the leader's entries only after the next heartbeat.
 func queryChapter(s *student, step book.Step, hasMembers bool) (out string) {
 	dir := filepath.Dir(step.Database())
 	eventually(s.t, "a row from "+dir, func() (bool, any) {
