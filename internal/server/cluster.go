@@ -134,13 +134,14 @@ func (c *Cluster) Excerpt(ctx context.Context, member uint64) (*raftlog.Excerpt,
 	return c.member.peers.Excerpt(ctx, member)
 }
 
-// publish writes the kubeconfig. The listeners are serving by now, so the file works as soon as it appears.
-func (c *Cluster) publish(usable func(*Cluster)) error {
+// publish writes the kubeconfig and then serves the Kubernetes API, so the file exists once /readyz succeeds.
+// The file works as soon as it appears, because connections wait on the port that is already bound.
+func (c *Cluster) publish(around func(http.Handler) http.Handler) error {
 	url := "https://" + net.JoinHostPort(c.config.ClientHost, strconv.Itoa(c.listeners.port))
 	options := atomicfile.Options{NoSync: c.config.UnsafeNoFsync}
 	err := writeKubeconfig(c.config.Kubeconfig(), url, c.api.keys.pki, c.config.Exercise, options)
-	if err == nil && usable != nil {
-		usable(c)
+	if err == nil {
+		c.listeners.serveAPI(around)
 	}
 	return err
 }

@@ -201,3 +201,9 @@ func (c *Config) hooks() hooks {
 		dialPod: c.DialPod, tooNew: c.TooNew,
 	}
 }
+
+func (h hooks) tellUsable(c *Cluster) {
+	if h.usable != nil {
+		h.usable(c)
+	}
+}

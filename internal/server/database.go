@@ -123,7 +123,7 @@ type withoutViews struct{ *sqlstore.Store }
 
 func (s withoutViews) Reader() *sqlx.DB { return s.TableReader() }
 
-// installViews creates missing or outdated views. That is slow, so a live cluster starts serving first.
+// installViews creates missing or outdated views. It precedes the first request, because other processes query them.
 func (d *database) installViews(ctx context.Context) error {
 	if d.lazyViews != nil {
 		return nil

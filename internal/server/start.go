@@ -86,7 +86,7 @@ func (c *Cluster) followClockAndFaults(ctx context.Context, mover *clockMover) e
 	return faults.start(ctx)
 }
 
-// serveLive serves requests as early as possible, and starts the SQL views and the controllers afterwards.
+// serveLive serves requests first, and starts the controllers afterwards.
 func (c *Cluster) serveLive(ctx context.Context, mover *clockMover, hooks hooks) error {
 	if c.config.Stored.Applied == 0 && c.config.Enables("node-fleet") {
 		// A new cluster is ready once its nodes are written. Load what that needs while the views are installed.
@@ -95,16 +95,16 @@ func (c *Cluster) serveLive(ctx context.Context, mover *clockMover, hooks hooks)
 	if err := c.bootstrap(ctx); err != nil {
 		return err
 	}
-	c.listeners.serveAPI(concurrently)
+	if err := c.installViews(ctx); err != nil {
+		return err
+	}
+	if err := c.publish(concurrently); err != nil {
+		return err
+	}
 	if err := c.listeners.serveEtcd(ctx); err != nil {
 		return err
 	}
-	if err := c.publish(hooks.usable); err != nil {
-		return err
-	}
-	if err := c.installViews(ctx); err != nil { // a request that needs a view waits for this
-		return err
-	}
+	hooks.tellUsable(c)
 	if c.config.Mode == settings.Replicated {
 		c.newManager().followLeadership()
 	} else if err := c.newManager().start(ctx); err != nil {
@@ -134,9 +134,12 @@ func (c *Cluster) serveDeterministic(ctx context.Context, hooks hooks) error {
 	if err := c.turns.start(ctx); err != nil {
 		return err
 	}
-	c.listeners.serveAPI(c.turns.inTurn)
+	if err := c.publish(c.turns.inTurn); err != nil {
+		return err
+	}
 	c.watchEncryption()
-	return c.publish(hooks.usable)
+	hooks.tellUsable(c)
+	return nil
 }
 
 // serveReadOnly serves a historical view or an import. No controller runs.
@@ -148,8 +151,11 @@ func (c *Cluster) serveReadOnly(ctx context.Context, hooks hooks) error {
 	if err := c.installViews(ctx); err != nil {
 		return err
 	}
-	c.listeners.serveAPI(concurrently)
-	return c.publish(hooks.usable)
+	if err := c.publish(concurrently); err != nil {
+		return err
+	}
+	hooks.tellUsable(c)
+	return nil
 }
 
 func concurrently(handler http.Handler) http.Handler { return handler }
