@@ -37,7 +37,7 @@ kuberow kubectl get nodes in the same directory, or set KUBECONFIG to .kuberow/k
 
 The cluster remembers the flags that describe it, such as --nodes and --encryption-provider-config, so a later start
 needs none of them. To change one, pass it again; to forget it, pass its default value. Flags that describe the
-process, such as ports and --controllers, are valid for one start.
+process, such as ports and --controllers, are valid for one start. --deterministic must be passed at every start.
 
 To start over, stop the server, run kuberow down --volumes if its pods ran on Docker, and delete the data directory.`,
 		Example: `  kuberow serve
