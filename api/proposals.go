@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/base/dbwatch"
 	"kuberow/sqlstore"
 )
 
@@ -29,7 +27,7 @@ import (
 //
 //	INSERT INTO proposal(key, value) VALUES ('/registry/configmaps/default/x', '{"data":{"a":"b"}}');
 //
-// TakeProposals sees it by PRAGMA data_version, makes of it the HTTP request
+// The server sees it by PRAGMA data_version, makes of it the HTTP request
 // that kubectl replace, create, patch or delete would send, and has it answered by
 // AsAdmin: so defaults, admission, validation and history are those of any other
 // request. The outcome goes into the row. States of a row:
@@ -47,15 +45,6 @@ const proposalAgent = "proposal"
 
 // putAttempts is how often a PUT is tried while other clients write between its read and its write.
 const putAttempts = 5
-
-// TakeProposals carries out proposals until ctx ends.
-func (s *Server) TakeProposals(ctx context.Context) {
-	watcher := dbwatch.New(s.Store)
-	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() { watcher.Run(ctx) })
-	watcher.OnCommit(ctx, s.TakePendingProposals)
-}
 
 // TakePendingProposals carries out the proposals that are pending now. After an error, call it again.
 func (s *Server) TakePendingProposals(ctx context.Context) error {
@@ -96,7 +85,7 @@ func (s *Server) TakeProposal(ctx context.Context, p sqlstore.Proposal) error {
 	} else if err != nil {
 		outcome, reason = sqlstore.ProposalRefused, reasonOf(err)
 	}
-	if err := s.Store.FinishProposalWithKey(ctx, p.ID, p.Key, outcome, reason); err != nil {
+	if err := s.Store.FinishProposal(ctx, p.ID, p.Key, outcome, reason); err != nil {
 		return fmt.Errorf("finish proposal %d: %w", p.ID, err)
 	}
 	return nil

@@ -4,11 +4,22 @@ import (
 	"context"
 	"database/sql"
 	"strings"
+	"sync"
 	"testing"
 
 	"kuberow/api/apitest"
 	"kuberow/api/kinds/builtin"
+	"kuberow/internal/base/dbwatch"
 )
+
+// takeProposals carries out proposals until ctx is canceled.
+func takeProposals(ctx context.Context, s *apitest.Server) {
+	watcher := dbwatch.New(s.Store)
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { watcher.Run(ctx) })
+	watcher.OnCommit(ctx, s.TakePendingProposals)
+}
 
 // proposals starts a server that takes proposals, and a second connection to its file, as another process has.
 func proposals(t *testing.T) (*apitest.Server, *sql.DB) {
@@ -21,7 +32,7 @@ func proposals(t *testing.T) (*apitest.Server, *sql.DB) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
-	go func() { defer close(done); s.TakeProposals(ctx) }()
+	go func() { defer close(done); takeProposals(ctx, s) }()
 	t.Cleanup(func() { cancel(); <-done; other.Close() })
 	return s, other
 }
@@ -139,7 +150,7 @@ func TestProposalsWaitForAServer(t *testing.T) {
 	before := s.Store.Revision()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
-	go func() { defer close(done); s.TakeProposals(ctx) }()
+	go func() { defer close(done); takeProposals(ctx, s) }()
 	defer func() { cancel(); <-done }()
 	if err := s.Store.Wait(t.Context(), before); err != nil {
 		t.Fatal(err)

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"net/http"
-	"slices"
 	"sort"
 
 	"github.com/julienschmidt/httprouter"
@@ -86,13 +85,6 @@ func (s *Server) serveAPI(w http.ResponseWriter, req *http.Request) {
 		res := s.Registry.Get(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource})
 		if res != nil && res.Version(info.APIVersion) != nil && inScope(res, info) { // spares two searches
 			s.rest.ServeHTTP(w, req)
-			return
-		}
-		registered := func(r *kinds.Resource) bool {
-			return r.Group == info.APIGroup && r.Version(info.APIVersion) != nil
-		}
-		if s.Unserved != nil && !slices.ContainsFunc(s.Registry.All(), registered) {
-			s.passOn(s.Unserved, w, req)
 			return
 		}
 		if s.groupServed(info) {

@@ -87,10 +87,6 @@ type Config struct {
 	// Elsewhere gives the handler of a path below /apis that another API server answers (aggregation), nil for one that is
 	// served here. The request has passed the whole chain.
 	Elsewhere func(path string) http.Handler
-	// Unserved handles resource requests for a group and version that are not in the registry; nil means 404.
-	//
-	// Deprecated: use Elsewhere, which takes precedence and also covers discovery.
-	Unserved http.Handler
 	// Fresh returns when the store has what any client was told before, for a store that follows others; nil when it always has. Requests for
 	// resourceVersion=0 do not ask.
 	Fresh func(req *http.Request) error

@@ -203,17 +203,6 @@ func TestTheDoorSpeaks(t *testing.T) {
 	}
 }
 
-func TestUnservedHandlesUnregisteredVersions(t *testing.T) {
-	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {
-		c.Unserved = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusTeapot) })
-	})
-	for path, want := range map[string]int{"/apis/example.com/v1/things": 418, "/api/v1/things": 404, configmaps: 200} {
-		if code, body := s.Do("GET", path, ""); code != want {
-			t.Errorf("%s: got %d %s, want %d", path, code, body, want)
-		}
-	}
-}
-
 func TestRequestIsForwardedIfStoreLocksWhileItWaits(t *testing.T) {
 	var locked atomic.Bool
 	s := apitest.StartWithoutViews(t, core.Resources(), func(c *api.Config) {

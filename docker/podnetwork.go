@@ -210,11 +210,3 @@ func (r *Runtime) owner() dockerhost.Owner {
 
 // NetworkName is what docker network ls shows.
 func (r *Runtime) NetworkName() string { return r.owner().Name() }
-
-// RemoveNetwork forgets the network; the pods must be gone.
-func (r *Runtime) RemoveNetwork(ctx context.Context) error {
-	if err := r.engine.NetworkRemove(ctx, r.NetworkName()); err != nil && !cerrdefs.IsNotFound(err) {
-		return fmt.Errorf("remove the network %s: %w", r.NetworkName(), err)
-	}
-	return nil
-}

@@ -114,18 +114,6 @@ var _ kubelet.Resizer = (*Runtime)(nil)
 var _ kubelet.NetworkEnsurer = (*Runtime)(nil)
 var _ kubelet.Host = (*Runtime)(nil)
 
-// Connect finds the engine that the docker command would use ($DOCKER_HOST or
-// the current context). It fails if that engine is unreachable.
-func Connect(ctx context.Context, c Config) (*Runtime, error) {
-	engine, err := dockerhost.Connect(ctx)
-	if err != nil {
-		return nil, err
-	}
-	r := New(engine.Client, c)
-	r.podman.Store(strings.HasPrefix(engine.Product, "Podman"))
-	return r, nil
-}
-
 // New returns a runtime for an engine that need not be reachable yet. Version must succeed before a pod is started.
 func New(engine *client.Client, c Config) *Runtime {
 	c.Logger = cmp.Or(c.Logger, slog.Default())

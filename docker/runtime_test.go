@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	cerrdefs "github.com/containerd/errdefs"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -24,6 +25,24 @@ import (
 )
 
 const testImage = "kuberow.test/busybox:1"
+
+// connect returns a Runtime for the engine that the docker command would use.
+func connect(ctx context.Context, c Config) (*Runtime, error) {
+	host, err := dockerhost.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := New(host.Client, c)
+	r.podman.Store(strings.HasPrefix(host.Product, "Podman"))
+	return r, nil
+}
+
+func removeNetwork(ctx context.Context, r *Runtime) error {
+	if err := r.engine.NetworkRemove(ctx, r.NetworkName()); !cerrdefs.IsNotFound(err) {
+		return err
+	}
+	return nil
+}
 
 // engine is a Runtime of a cluster of the test's own, removed at the end.
 func engine(t *testing.T) *Runtime {
@@ -45,7 +64,7 @@ func engine(t *testing.T) *Runtime {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := Connect(ctx, Config{Cluster: owner.ID, Subnet: ranges.Subnet.String(), Gateway: ranges.Gateway.String(),
+	r, err := connect(ctx, Config{Cluster: owner.ID, Subnet: ranges.Subnet.String(), Gateway: ranges.Gateway.String(),
 		PodCIDR: ranges.Pods.String(), ServiceCIDR: "10.160.0.0/16", ClusterDNS: "10.160.0.10", ClusterDomain: "cluster.local"})
 	if err != nil {
 		t.Fatal(err)
@@ -60,7 +79,7 @@ func engine(t *testing.T) *Runtime {
 				t.Error(err)
 			}
 		}
-		if err := errors.Join(NewServiceProxy(r).Remove(ctx), r.RemoveNetwork(ctx)); err != nil {
+		if err := errors.Join(NewServiceProxy(r).Remove(ctx), removeNetwork(ctx, r)); err != nil {
 			t.Error(err)
 		}
 		r.Close()
@@ -131,7 +150,7 @@ func TestAPodRunsAndIsFoundAgain(t *testing.T) {
 		kubelet.Mount{Volume: "work", Path: "/work", EmptyDir: p.Spec.Volumes[0].EmptyDir})
 
 	// Another process sees the same pod.
-	again, err := Connect(ctx, r.Config)
+	again, err := connect(ctx, r.Config)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kuberow/docker/dockertest"
-	"kuberow/golden/cluster"
+	"kuberow/internal/datadir"
 )
 
 const readmePage = "../README.md"
@@ -35,7 +35,7 @@ func TestReadme(t *testing.T) {
 		}
 		r := newReader(t)
 		t.Cleanup(func() { // runs after the server has stopped
-			label, err := cluster.DockerLabel(r.dataDir())
+			label, err := datadir.DockerLabel(r.dataDir())
 			if err == nil {
 				err = dockertest.RemoveAll(context.Background(), label)
 			}

@@ -18,8 +18,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"kuberow/docker/dockertest"
-	"kuberow/golden/cluster"
 	"kuberow/golden/internal/e2e"
+	"kuberow/internal/datadir"
 )
 
 // TestScripts runs testdata/script/*.txtar: sessions of a person at a shell.
@@ -75,7 +75,7 @@ func TestScripts(t *testing.T) {
 					t.Logf("%s: what the cluster says\n%s", filepath.Base(e.WorkDir), state(e))
 					t.Logf("%s: what the server said\n%s", filepath.Base(e.WorkDir), s.end(os.Kill))
 				}
-				if label, err := cluster.DockerLabel(filepath.Join(e.WorkDir, "data")); err == nil && docker {
+				if label, err := datadir.DockerLabel(filepath.Join(e.WorkDir, "data")); err == nil && docker {
 					if err := dockertest.RemoveAll(context.Background(), label); err != nil {
 						t.Error(err)
 					}

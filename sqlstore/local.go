@@ -118,12 +118,8 @@ func (s *Store) Proposals(ctx context.Context, limit int) (ps []Proposal, err er
 }
 
 // FinishProposal writes the outcome of a proposal for the process that made it.
-func (s *Store) FinishProposal(ctx context.Context, id int64, status, reason string) error {
-	return s.FinishProposalWithKey(ctx, id, "", status, reason)
-}
-
-// FinishProposalWithKey also replaces the proposal's key, unless key is empty.
-func (s *Store) FinishProposalWithKey(ctx context.Context, id int64, key, status, reason string) error {
+// It also replaces the proposal's key, unless key is empty.
+func (s *Store) FinishProposal(ctx context.Context, id int64, key, status, reason string) error {
 	return s.Write(ctx, func(db Execer) error {
 		const update = `UPDATE proposal SET key = coalesce(nullif(?, ''), key), status = ?, error = nullif(?, '') WHERE id = ?`
 		_, err := db.ExecContext(ctx, update, key, status, reason, id)

@@ -28,8 +28,8 @@ func TestAnotherProcessProposesThroughItsTable(t *testing.T) {
 	if len(ps) != 2 || ps[0].Value.String != "{}" || ps[1].Value.Valid {
 		t.Fatalf("proposals %+v", ps)
 	}
-	must(t, d.FinishProposal(t.Context(), ps[0].ID, sqlstore.ProposalDone, ""))
-	must(t, d.FinishProposal(t.Context(), ps[1].ID, sqlstore.ProposalRefused, "no such kind"))
+	must(t, d.FinishProposal(t.Context(), ps[0].ID, "", sqlstore.ProposalDone, ""))
+	must(t, d.FinishProposal(t.Context(), ps[1].ID, "", sqlstore.ProposalRefused, "no such kind"))
 	if got := d.rows(`SELECT status || ' ' || coalesce(error, '-') FROM proposal ORDER BY id`); got[0] != "done -" || got[1] != "refused no such kind" {
 		t.Errorf("outcomes %v", got)
 	}

@@ -33,18 +33,6 @@ func (s *Store) OwnedObjects(ctx context.Context, uid string) ([]Object, error) 
 		WHERE owner.uid = ? ORDER BY owner.key`, uid)
 }
 
-// ByUID reads the living object with a uid.
-func (s *Store) ByUID(ctx context.Context, uid string) (Object, bool, error) {
-	if uid == "" {
-		return Object{}, false, nil
-	}
-	return one(s.objects(ctx, `
-		SELECT kv.id, kv.mod_revision, kv.sub, kv.key, kv.create_revision, kv.version, kv.lease,
-		       kv.value, kv.managed_fields, kv.prev_id, kv.request_id,
-		       live.api_group, live.resource, live.namespace, live.name, live.uid
-		FROM live CROSS JOIN kv ON kv.id = live.id WHERE live.uid = ? AND live.uid <> '' ORDER BY live.key`, uid))
-}
-
 // ByKey reads what lives under a key.
 func (s *Store) ByKey(ctx context.Context, key string) (Object, bool, error) {
 	return one(s.objects(ctx, `

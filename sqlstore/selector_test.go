@@ -135,7 +135,7 @@ func TestLabelsFollowTheObject(t *testing.T) {
 	}
 }
 
-func TestOwnedFindsChildrenAndByUIDTheOwner(t *testing.T) {
+func TestOwnedFindsChildren(t *testing.T) {
 	d := open(t)
 	owner := put("/registry/replicasets/ns/r", "{}")
 	owner.Object = sqlstore.ObjectRef{Group: "apps", Resource: "replicasets", Namespace: "ns", Name: "r", UID: "u1"}
@@ -145,13 +145,6 @@ func TestOwnedFindsChildrenAndByUIDTheOwner(t *testing.T) {
 	objects, err := d.OwnedObjects(t.Context(), "u1")
 	if err != nil || len(objects) != 1 || objects[0].Ref != child.Object {
 		t.Errorf("owned by u1: %+v, %v", objects, err)
-	}
-	o, ok, err := d.ByUID(t.Context(), "u1")
-	if err != nil || !ok || o.Ref != owner.Object || o.Key != owner.Key {
-		t.Errorf("ByUID: %+v %v %v", o, ok, err)
-	}
-	if _, ok, err = d.ByUID(t.Context(), ""); ok || err != nil {
-		t.Errorf("an etcd key was found by its missing uid")
 	}
 	keys, err := d.Owned(t.Context(), "u2")
 	if err != nil || len(keys) != 0 {

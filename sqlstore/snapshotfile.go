@@ -117,16 +117,6 @@ func (s *SnapshotFile) weigh(path string) error {
 	return nil
 }
 
-// CheckSnapshot runs all Invariants over a copy that nobody has open.
-func CheckSnapshot(ctx context.Context, path string) ([]Problem, error) {
-	r, err := OpenCopy(ctx, path)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	return Check(ctx, r.c.c)
-}
-
 // OpenRestored makes path, which must not exist, a store with all that a snapshot holds, its history too.
 func OpenRestored(ctx context.Context, from, path string, o Options) (*Store, error) {
 	s, err := ReadSnapshot(ctx, from)

@@ -43,7 +43,7 @@ func TestOnlyPendingProposalsKeepTheirStatements(t *testing.T) {
 		`DELETE FROM proposal WHERE key = 'withdrawn'`)
 	ps, err := d.Proposals(t.Context(), 1)
 	must(t, err)
-	must(t, d.FinishProposal(t.Context(), ps[0].ID, sqlstore.ProposalDone, ""))
+	must(t, d.FinishProposal(t.Context(), ps[0].ID, "", sqlstore.ProposalDone, ""))
 	got := d.rows(`SELECT coalesce(key, 'withdrawn') FROM proposal_statement LEFT JOIN proposal USING (id)`)
 	if !slices.Equal(got, []string{"pending"}) {
 		t.Errorf("got statements for %q, want one for the pending proposal", got)

@@ -67,23 +67,6 @@ func BenchmarkCells(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*len(ids)), "µs/row")
 }
 
-// BenchmarkRenderer renders one pod at a time, as a watch does.
-func BenchmarkRenderer(b *testing.B) {
-	s := crowd(b)
-	pods, _ := For("", "pods")
-	var id int64
-	if err := s.Get(&id, "SELECT id FROM live WHERE resource = 'pods' AND name NOT LIKE '%-1' LIMIT 1"); err != nil {
-		b.Fatal(err)
-	}
-	r := NewRenderer(s.DB)
-	defer r.Close()
-	for b.Loop() {
-		if _, err := r.Cells(b.Context(), pods, []int64{id}); err != nil {
-			b.Fatal(err)
-		}
-	}
-}
-
 // BenchmarkWhy follows one pod among 20,000 keys back to its person.
 func BenchmarkWhy(b *testing.B) {
 	s := crowd(b)

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"maps"
 	"strings"
-	"sync"
 
 	"github.com/jmoiron/sqlx"
 )
@@ -107,61 +106,6 @@ func ListCells(ctx context.Context, q sqlx.QueryerContext, t Table, ids []int64)
 	marked, err := collect(t, rows, err)
 	maps.Copy(cells, marked)
 	return cells, err
-}
-
-// Renderer is Cells with prepared statements, for who renders single rows again
-// and again: a watch. Compiling a view costs as much as rendering ten rows.
-type Renderer struct {
-	db *sqlx.DB
-
-	mu    sync.Mutex
-	stmts map[string]*sql.Stmt // by query text, so a changed custom table gets a new one
-}
-
-// NewRenderer makes a Renderer over a pool of readers. Close it before the pool.
-func NewRenderer(db *sqlx.DB) *Renderer {
-	return &Renderer{db: db, stmts: map[string]*sql.Stmt{}}
-}
-
-// Cells is the function Cells over the renderer's pool.
-func (r *Renderer) Cells(ctx context.Context, t Table, ids []int64) (map[int64][]any, error) {
-	list, err := idList(t, ids)
-	if err != nil {
-		return nil, err
-	}
-	stmt, err := r.prepare(ctx, t)
-	if err != nil {
-		return nil, err
-	}
-	rows, err := stmt.QueryContext(ctx, list)
-	return collect(t, rows, err)
-}
-
-func (r *Renderer) prepare(ctx context.Context, t Table) (*sql.Stmt, error) {
-	text := t.rowQuery()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if stmt, ok := r.stmts[text]; ok {
-		return stmt, nil
-	}
-	stmt, err := r.db.PrepareContext(ctx, text)
-	if err != nil {
-		return nil, fmt.Errorf("prepare rows of %s: %w", t.Name, err)
-	}
-	r.stmts[text] = stmt
-	return stmt, nil
-}
-
-// Close frees the statements.
-func (r *Renderer) Close() error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	var errs []error
-	for _, stmt := range r.stmts {
-		errs = append(errs, stmt.Close())
-	}
-	clear(r.stmts)
-	return errors.Join(errs...)
 }
 
 // rowQuery selects the id and the cells from NAME_row, or from what that would be.

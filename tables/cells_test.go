@@ -58,30 +58,6 @@ func TestCellsOfHistory(t *testing.T) {
 	}
 }
 
-// TestRenderer gives the same cells as Cells, and survives a change of the views.
-func TestRenderer(t *testing.T) {
-	s := openStore(t)
-	id := s.put(t, write{key: "/registry/configmaps/default/c", value: configMap})
-	table, _ := For("", "configmaps")
-	r := NewRenderer(s.DB)
-	for range 2 {
-		got, err := r.Cells(t.Context(), table, []int64{id})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff(map[int64][]any{id: {"c", int64(1), "60s"}}, got); diff != "" {
-			t.Errorf("cells (-want +got):\n%s", diff)
-		}
-		s.MustExec("DROP VIEW configmaps_row")
-		if err := Install(t.Context(), s); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := r.Close(); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // TestListCells: only a list marks the default StorageClass, and only one.
 func TestListCells(t *testing.T) {
 	s := openStore(t)

@@ -49,9 +49,6 @@ func TestUserObjectsSurvive(t *testing.T) {
 
 	s.install(t, backups("a.io"), backups("b.io"), cronTab)
 	s.expect(t, `SELECT count(*) FROM "backups.a.io", "crontabs.stable.example.com"`, "0")
-	if err := Remove(t.Context(), s, Custom(cronTab)); err != nil {
-		t.Fatal(err)
-	}
 	s.install(t)
 	for _, name := range []string{"labels", "changes", "backups", "backups.b.io", "crontabs_row", "copy"} {
 		s.expect(t, "SELECT * FROM "+quote(name), "mine")
@@ -74,20 +71,4 @@ func TestUnmarkedViewsAreUpgraded(t *testing.T) {
 	}
 	s.install(t)
 	s.expect(t, "SELECT count(*) FROM sqlite_schema WHERE type = 'view' AND NOT instr(sql, 'managed by')", "0")
-}
-
-func TestInstallOneAndRemove(t *testing.T) {
-	s := openStore(t)
-	first, err := InstallOne(t.Context(), s, backups("b.io"))
-	if err != nil || first.Name != "backups" {
-		t.Fatal(first.Name, err)
-	}
-	if second, err := InstallOne(t.Context(), s, backups("a.io")); err != nil || second.Name != "backups.a.io" {
-		t.Fatal(second.Name, err)
-	}
-	if err := Remove(t.Context(), s, first); err != nil {
-		t.Fatal(err)
-	}
-	s.expect(t, "SELECT name FROM sqlite_schema WHERE type = 'view' AND name GLOB 'backups*' ORDER BY 1",
-		"backups.a.io", "backups.a.io_row")
 }

@@ -116,13 +116,6 @@ func For(group, resource string) (Table, bool) {
 	return t, ok
 }
 
-// Default returns the columns of a resource that has no table of its own: the
-// name and when it was created.
-func Default() []Column {
-	t, _ := For("", "limitranges")
-	return t.Columns
-}
-
 // Compare orders two rows of cells as a list shows them, 0 when the order of
 // their keys decides. Numbers compare as numbers.
 func (t Table) Compare(a, b []any) int {

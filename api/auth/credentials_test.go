@@ -45,7 +45,8 @@ func TestClientCertificates(t *testing.T) {
 	expect := func(state *tls.ConnectionState, want string) {
 		t.Helper()
 		got := "rejected"
-		if u, err := a.Authenticate(&http.Request{Header: http.Header{}, TLS: state}); err == nil {
+		if resp, ok, err := a.AuthenticateRequest(&http.Request{Header: http.Header{}, TLS: state}); ok && err == nil {
+			u := resp.User
 			got = fmt.Sprintf("%s/%s%s", u.GetName(), u.GetUID(), u.GetGroups())
 		}
 		if got != want {

@@ -5,21 +5,10 @@ package auth
 // anywhere and alone. Mode 0600: whoever reads it owns the cluster.
 
 import (
-	"bytes"
 	"fmt"
-	"os"
 
 	"encoding/base64"
 )
-
-// WriteKubeconfig writes a kubeconfig for the given server URL, only when its text changed.
-func WriteKubeconfig(path, server string, ca []byte, user Pair) error {
-	text := Kubeconfig(server, ca, user)
-	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, text) {
-		return nil
-	}
-	return WriteSecretFile(path, text)
-}
 
 // Kubeconfig gives the text of a kubeconfig. Its keys stand in the order in
 // which kubectl config view prints them.

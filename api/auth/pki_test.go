@@ -152,7 +152,7 @@ func TestKubeconfigOpensTheDoor(t *testing.T) {
 	go s.Serve(listener)
 	defer s.Close()
 	path := filepath.Join(dir, "kubeconfig")
-	if err := WriteKubeconfig(path, "https://"+listener.Addr().String(), p.CA.CertPEM, p.Admin); err != nil {
+	if err := os.WriteFile(path, Kubeconfig("https://"+listener.Addr().String(), p.CA.CertPEM, p.Admin), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", path)

@@ -186,11 +186,6 @@ func (p *PKI) stageNew(path string, data []byte) error {
 	return err
 }
 
-// WriteSecretFile replaces a file atomically and durably. Only its owner can read it.
-func WriteSecretFile(path string, data []byte) error {
-	return atomicfile.Write(path, data, atomicfile.Options{})
-}
-
 // EncodeKey gives a key as PEM.
 func EncodeKey(key *ecdsa.PrivateKey) ([]byte, error) {
 	der, err := x509.MarshalECPrivateKey(key)

@@ -140,18 +140,6 @@ func TestUnusableKeyFilesAreReported(t *testing.T) {
 	}
 }
 
-func TestKubeconfigFollowsTheServer(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "kubeconfig")
-	for _, server := range []string{"https://127.0.0.1:1", "https://127.0.0.1:2"} {
-		if err := WriteKubeconfig(path, server, nil, Pair{}); err != nil {
-			t.Fatal(err)
-		}
-		if text := must(os.ReadFile(path)); !bytes.Contains(text, []byte(server)) {
-			t.Errorf("the kubeconfig lacks %s:\n%s", server, text)
-		}
-	}
-}
-
 // Upstream's signer backdates by five minutes, and takes those off the end from eight hours on.
 func TestSignedCertificateLifetime(t *testing.T) {
 	p := testPKI(t, t.TempDir(), epoch, nil)

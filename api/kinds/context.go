@@ -48,8 +48,6 @@ type Context struct {
 	// AfterWrite is called when a create or update has ended, with the object's revision, or 0 if it failed.
 	AfterWrite []func(revision int64)
 	CountedAt  int64 // see Write
-
-	atEnd []func() // see Finally
 }
 
 // Premise is a decision that rests on a row which others may change. It refuses, or gives the condition that

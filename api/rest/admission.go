@@ -73,7 +73,6 @@ func (o *op) validatingAdmission(operation string, obj runtime.Object, current *
 
 // endWrite tells admission the outcome of a create or update.
 func (o *op) endWrite(written *row) {
-	o.End()
 	for _, f := range o.AfterWrite {
 		f(written.kv.ModRevision)
 	}

@@ -99,7 +99,6 @@ func (o *op) resetForCreate(m metav1.Object) error {
 
 // tryCreate is one attempt. Validating admission runs once per name, so that a retry does not charge a quota twice.
 func (o *op) tryCreate(obj runtime.Object, admitted bool) (row, error) {
-	defer o.End()
 	if err := o.prepareCreate(obj); err != nil {
 		return row{}, err
 	}

@@ -144,18 +144,6 @@ func (v *View) Dependents(uid types.UID) []controllers.Dependent {
 	return out
 }
 
-// Alive reports whether the view holds an object with this UID.
-//
-// Deprecated: Call Get and compare the UID.
-func (v *View) Alive(uid types.UID) bool {
-	for _, objs := range v.objs {
-		if slices.ContainsFunc(objs, func(obj runtime.Object) bool { return accessor(obj).GetUID() == uid }) {
-			return true
-		}
-	}
-	return false
-}
-
 // Told writes down what an Outcome wants, a line for each write; a create is taken to succeed, and what it
 // leads to follows indented. Mutations are applied to copies, which Changed gives.
 func (v *View) Told(out controllers.Outcome) []string {

@@ -193,7 +193,6 @@ func (v view) Cluster() *kinds.Cluster                                { return &
 func (v view) Registry() *kinds.Registry                              { return coreKinds }
 func (v view) Cause(controllers.Key) sqlstore.Cause                   { return sqlstore.Cause{} }
 func (v view) Random(n int) string                                    { return "abcde"[:n] }
-func (v view) Alive(types.UID) bool                                   { return false }
 func (v view) Dependents(types.UID) []controllers.Dependent           { return nil }
 func (v view) Owned(schema.GroupResource, types.UID) []runtime.Object { return nil }
 func (v view) Get(gr schema.GroupResource, namespace, name string) runtime.Object {

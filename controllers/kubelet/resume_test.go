@@ -14,7 +14,6 @@ import (
 
 	"kuberow/api/wire"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/sqlstore"
 )
 
@@ -276,7 +275,7 @@ func TestRestartReportsRereadVariables(t *testing.T) {
 func TestCorruptPodDoesNotAffectAReadableOne(t *testing.T) {
 	s := startPod(t, false, sleeper, "")
 	s.run(0)
-	s.start(must(simulated.New(s.clock, "", s.world)), func(c *kubelet.Config) { c.Reader = oneCorruptPod{s.world} })
+	s.start(must(openSimulated(s.clock, s.world)), func(c *kubelet.Config) { c.Reader = oneCorruptPod{s.world} })
 	s.run(time.Second)
 	if s.state() != "Ready" || s.count("SimulationRestored") > 0 {
 		t.Errorf("the pod is %s after %q", s.state(), s.events)

@@ -1,23 +1,30 @@
 package kubelet_test
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
 
+	"kuberow/api/kinds"
 	"kuberow/api/simulate"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
 )
 
+func openSimulated(c clock.PassiveClock, reader kinds.Reader) (*simulated.Runtime, error) {
+	return simulated.Open(context.Background(), simulated.Config{Clock: c, Reader: reader, KeepReady: true})
+}
+
 func simulator(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(t)
-	r, err := simulated.New(w.clock, "", w)
+	r, err := openSimulated(w.clock, w)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -287,7 +294,7 @@ func TestSimulatedAdoption(t *testing.T) {
 		t.Fatalf("status %+v", before.Status.ContainerStatuses)
 	}
 	w.k.Stop()
-	r, err := simulated.New(w.clock, "", w)
+	r, err := openSimulated(w.clock, w)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -328,7 +335,7 @@ func BenchmarkSimulatedPod(b *testing.B) {
 func TestSimulatorWithoutPrograms(t *testing.T) {
 	w := newWorld(t)
 	start := func() {
-		r, err := simulated.New(w.clock, "", w)
+		r, err := openSimulated(w.clock, w)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -56,7 +56,7 @@ func newMachine(t *testing.T, manifests ...string) *machine {
 }
 
 func (m *machine) boot() {
-	m.Runtime = must(simulated.New(m.w.clock, "", m.w))
+	m.Runtime = must(openSimulated(m.w.clock, m.w))
 	m.w.start(m)
 }
 

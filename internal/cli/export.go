@@ -51,7 +51,7 @@ of the built-in storage class then become pending; volume contents are not copie
 				return err
 			}
 			defer db.Close()
-			result, err := gitexport.ExportWith(c.Context(), db, repository, options)
+			result, err := gitexport.Export(c.Context(), db, repository, options)
 			for _, name := range result.Kept {
 				fmt.Fprintf(c.ErrOrStderr(), "kuberow: %q has local changes and was not updated\n", name)
 			}

@@ -159,7 +159,7 @@ func imported(t *testing.T, manifests io.Reader) string {
 
 func exported(t *testing.T, db *sqlx.DB) string {
 	dir := t.TempDir()
-	_, err := gitexport.Export(t.Context(), db, dir)
+	_, err := gitexport.Export(t.Context(), db, dir, gitexport.Options{IncludeEvents: true})
 	must(t, err)
 	repository, err := git.PlainOpen(dir)
 	must(t, err)

@@ -14,7 +14,7 @@ import (
 func (s *source) wantRejected(dir, reason string) {
 	s.t.Helper()
 	before := contents(s.t, dir)
-	_, err := gitexport.Export(s.t.Context(), s.Reader(), dir)
+	_, err := gitexport.Export(s.t.Context(), s.Reader(), dir, gitexport.Options{IncludeEvents: true})
 	if err == nil || !strings.Contains(err.Error(), reason) {
 		s.t.Errorf("error = %v, want %q", err, reason)
 	}

@@ -65,15 +65,9 @@ type Result struct {
 	Kept    []string // paths in the directory that were not updated because they hold the user's changes
 }
 
-// Export is ExportWith including Events and Leases. It returns the number of new commits.
-func Export(ctx context.Context, db *sqlx.DB, dir string) (commits int, err error) {
-	result, err := ExportWith(ctx, db, dir, Options{IncludeEvents: true})
-	return result.Commits, err
-}
-
-// ExportWith commits the revisions that the repository in dir lacks. The directory must be missing, empty or an
+// Export commits the revisions that the repository in dir lacks. The directory must be missing, empty or an
 // earlier export of the same cluster.
-func ExportWith(ctx context.Context, db *sqlx.DB, dir string, options Options) (Result, error) {
+func Export(ctx context.Context, db *sqlx.DB, dir string, options Options) (Result, error) {
 	e := &exporter{Options: options, objects: newObjects()}
 	absolute, err := filepath.Abs(dir) // go-git expands a leading ~, and package os does not
 	if err == nil {

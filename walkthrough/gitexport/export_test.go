@@ -119,7 +119,7 @@ func TestExportEventsAndLeases(t *testing.T) {
 	s.put("configmaps", "default", "a", "2")
 	want := func(include bool, commits, files int) {
 		t.Helper()
-		result, err := gitexport.ExportWith(t.Context(), s.Reader(), dir, gitexport.Options{IncludeEvents: include})
+		result, err := gitexport.Export(t.Context(), s.Reader(), dir, gitexport.Options{IncludeEvents: include})
 		check(t, err)
 		if got := strings.Fields(runGit(t, dir, "ls-files")); result.Commits != commits || len(got) != files {
 			t.Errorf("got %d commits and files %q, want %d and %d", result.Commits, got, commits, files)
@@ -142,7 +142,7 @@ func TestExportReportsKeptFiles(t *testing.T) {
 	const name = "default/configmaps/a.yaml"
 	writeFile(t, dir, name, "mine")
 	s.put("configmaps", "default", "a", "1")
-	result, err := gitexport.ExportWith(t.Context(), s.Reader(), dir, gitexport.Options{})
+	result, err := gitexport.Export(t.Context(), s.Reader(), dir, gitexport.Options{})
 	if err != nil || !slices.Equal(result.Kept, []string{name}) {
 		t.Errorf("kept %q, error %v; want %s", result.Kept, err, name)
 	}

@@ -66,7 +66,7 @@ func (s *source) delete(key string) {
 
 func (s *source) export(dir string) {
 	s.t.Helper()
-	_, err := gitexport.Export(s.t.Context(), s.Reader(), dir)
+	_, err := gitexport.Export(s.t.Context(), s.Reader(), dir, gitexport.Options{IncludeEvents: true})
 	check(s.t, err)
 }
 

@@ -9,15 +9,15 @@ import (
 	"testing"
 	"time"
 
-	"kuberow/walkthrough/commands"
+	"kuberow/internal/cli"
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play/typist"
 )
 
 // TestMain lets this binary be kubectl at a desk, and kuberow lab.
 func TestMain(m *testing.M) {
-	if slices.Contains(commands.Names, commands.Called()) || len(os.Args) > 1 && os.Args[1] == "lab" {
-		commands.Main()
+	if slices.Contains(cli.Names, cli.Called()) || len(os.Args) > 1 && os.Args[1] == "lab" {
+		os.Exit(cli.Run(os.Args, cli.StandardStreams()))
 	}
 	os.Exit(typist.OnEmptyMachine(m))
 }

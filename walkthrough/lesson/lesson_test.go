@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kuberow/internal/base/screen"
-	"kuberow/walkthrough/commands"
+	"kuberow/internal/cli"
 	"kuberow/walkthrough/lesson"
 	"kuberow/walkthrough/play/typist"
 )
@@ -17,8 +17,8 @@ var allWays = flag.Bool("all", false, "play the other right and wrong answers of
 
 // TestMain lets this binary be what is typed in a lesson.
 func TestMain(m *testing.M) {
-	if slices.Contains(commands.Names, commands.Called()) || len(os.Args) > 1 && os.Args[1] == "lab" {
-		commands.Main()
+	if slices.Contains(cli.Names, cli.Called()) || len(os.Args) > 1 && os.Args[1] == "lab" {
+		os.Exit(cli.Run(os.Args, cli.StandardStreams()))
 	}
 	os.Exit(typist.OnEmptyMachine(m))
 }

@@ -69,7 +69,9 @@ var (
 // commandsIn finds the commands in code spans, and those after a prompt in code blocks.
 func commandsIn(markdown string) (all []string) {
 	for _, block := range fencedBlock.FindAllStringSubmatch(markdown, -1) {
-		all = append(all, Commands(block[1])...)
+		for _, c := range parseConsole(block[1]) {
+			all = append(all, c.line)
+		}
 	}
 	for _, span := range inlineCommand.FindAllStringSubmatch(markdown, -1) {
 		all = append(all, span[1])

@@ -267,14 +267,6 @@ func (l *Lesson) parse(readme string) (err error) {
 	return nil
 }
 
-// Commands gives those of a console block: they begin with $, and go on in the next line while a quotation is open.
-func Commands(block string) (commands []string) {
-	for _, c := range parseConsole(block) {
-		commands = append(commands, c.line)
-	}
-	return commands
-}
-
 func parseConsole(block string) (commands []command) {
 	for line := range strings.Lines(block) {
 		line = strings.TrimRight(line, "\n")

@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/golden/cluster"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/page"
 )
 
@@ -60,7 +61,7 @@ func serve(t *testing.T, options ...func(*cluster.Config)) *served {
 	}
 	t.Cleanup(func() {
 		running.Stop()
-		if err := cluster.Check(context.Background(), dir, io.Discard); err != nil {
+		if err := datadir.Check(context.Background(), dir, io.Discard); err != nil {
 			t.Error(err)
 		}
 	})
@@ -68,7 +69,7 @@ func serve(t *testing.T, options ...func(*cluster.Config)) *served {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sql, err := cluster.OpenReadOnly(dir)
+	sql, err := datadir.OpenReadOnly(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

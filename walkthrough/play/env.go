@@ -48,12 +48,6 @@ func (d *Desk) PrepareScript(cmd *exec.Cmd) (done func(), err error) {
 	}, nil
 }
 
-// ScriptEnv is like [Desk.PrepareScript], but can hide ~/.kube only by giving the command another HOME.
-func (d *Desk) ScriptEnv() (env []string, done func(), err error) {
-	env, home, err := d.openHome(clusterenv.Commands{Unwrapped: true})
-	return env, home.Close, err
-}
-
 func (d *Desk) openHome(commands clusterenv.Commands) (env []string, home *clusterenv.Home, err error) {
 	commands.Private = d.builtIn
 	if home, err = clusterenv.OpenHome(d.Env(), commands, os.Stderr); err != nil {

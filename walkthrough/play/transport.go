@@ -125,12 +125,6 @@ func Report(args []string, status int, out io.Writer) {
 // ProgramName returns the name by which a program was called.
 func ProgramName(path string) string { return strings.TrimSuffix(filepath.Base(path), ".exe") }
 
-// Exit calls [Report], and then os.Exit.
-func Exit(status int) {
-	Report(os.Args, status, os.Stderr)
-	os.Exit(status)
-}
-
 // Print calls [Fprint] with standard output.
 func Print(ctx context.Context, text string) { Fprint(ctx, os.Stdout, text) }
 

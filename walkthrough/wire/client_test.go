@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"kuberow/golden/cluster"
+	"kuberow/internal/datadir"
 )
 
 // TestMain is also the client that these tests listen to: this binary, called with the name of what it should do.
@@ -120,7 +121,7 @@ func start(t *testing.T) (*cluster.Cluster, *clientcmdapi.Config) {
 	}
 	t.Cleanup(func() {
 		running.Stop()
-		if err := cluster.Check(context.Background(), config.DataDir, io.Discard); err != nil {
+		if err := datadir.Check(context.Background(), config.DataDir, io.Discard); err != nil {
 			t.Error(err)
 		}
 	})

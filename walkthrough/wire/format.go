@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,15 +39,6 @@ func parseFormat(text string) (int, error) {
 		return 0, fmt.Errorf("recording format %d needs a newer kuberow; this one reads up to %d", format, latestFormat)
 	}
 	return format, nil
-}
-
-// HasFirstFormat reports whether path is a readable recording in format 1.
-func HasFirstFormat(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
-		return false
-	}
-	d, err := readOutline(path)
-	return err == nil && d.file.format < strictFormat
 }
 
 const simulationHeader = "# pod-simulation: "

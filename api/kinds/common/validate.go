@@ -170,11 +170,6 @@ func firstBadLabel(name string, check func(string) []string, path *field.Path) f
 	return nil
 }
 
-// Port checks a port number.
-func Port(value int, path *field.Path) field.ErrorList {
-	return Invalid(validation.IsValidPortNum(value), value, path)
-}
-
 // Invalid reports one value for each reason that a check of package validation gave.
 func Invalid(messages []string, value any, path *field.Path) field.ErrorList {
 	var all field.ErrorList
@@ -194,14 +189,7 @@ func PodNameWarning(name string) []string {
 
 // The validators of metadata.name that a Strategy names.
 
-// NameSubdomain wants a DNS-1123 subdomain, what most kinds want.
-//
-// Deprecated: Leave Strategy.ValidateName nil, or use NameIsDNSSubdomain of k8s.io/apimachinery/pkg/api/validation.
-func NameSubdomain(name string, prefix bool) []string {
-	return apivalidation.NameIsDNSSubdomain(name, prefix)
-}
-
-// NameMade is NameSubdomain in the words of upstream's newer validators, which say bytes, not
+// NameMade wants a DNS-1123 subdomain, in the words of upstream's newer validators, which say bytes, not
 // characters, and look at the name that was made, never at generateName.
 func NameMade(name string, prefix bool) []string {
 	if prefix {
@@ -212,13 +200,6 @@ func NameMade(name string, prefix bool) []string {
 
 // NameLabel wants a DNS-1123 label.
 func NameLabel(name string, prefix bool) []string { return apivalidation.NameIsDNSLabel(name, prefix) }
-
-// NameLabel1035 wants a DNS-1035 label.
-//
-// Deprecated: Use NameIsDNS1035Label of k8s.io/apimachinery/pkg/api/validation.
-func NameLabel1035(name string, prefix bool) []string {
-	return apivalidation.NameIsDNS1035Label(name, prefix)
-}
 
 // NamePath wants what can stand as one segment of a URL path.
 func NamePath(name string, prefix bool) []string {

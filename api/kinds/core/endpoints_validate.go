@@ -81,11 +81,6 @@ func endpointIP(text string, at *field.Path) field.ErrorList {
 	return f.all
 }
 
-// ValidateEndpointIP is endpointIP for the kinds of other groups.
-//
-// Deprecated: The Endpoints and EndpointSlice strategies validate addresses themselves.
-func ValidateEndpointIP(text string, at *field.Path) field.ErrorList { return endpointIP(text, at) }
-
 func (f *faults) endpointPort(p *corev1.EndpointPort, several bool, at *field.Path) {
 	if p.Name != "" {
 		f.add(common.DNSLabel(p.Name, at.Child("name")))

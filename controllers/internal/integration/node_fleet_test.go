@@ -94,20 +94,6 @@ func TestANodeStaysReadyWhileItsKubeletStarts(t *testing.T) {
 	}
 }
 
-func TestFleetRegistersNodesWithExtraLabels(t *testing.T) {
-	c := controllers.NodeFleet(controllers.Fleet{Names: []string{"node-1"}, Labels: map[string]string{"disk": "ssd"}})
-	v := controllertest.NewView(t)
-	out := c.Step(v, []controllers.Key{{Name: "node-1"}})
-	v.Apply(out, len(out.Writes))
-	n := v.Get(controllers.Nodes, "", "node-1").(*corev1.Node)
-	if n.Labels["disk"] != "ssd" || n.Labels[corev1.LabelHostname] != "node-1" {
-		t.Errorf("labels: %v", n.Labels)
-	}
-	if !v.Alive(n.UID) || v.Alive("unknown") { //nolint:staticcheck // the deprecated method must keep working
-		t.Error("Alive does not find exactly the registered node")
-	}
-}
-
 func TestAbilityConditionsFollowTheEngine(t *testing.T) {
 	var gaps podsupport.Gaps
 	conditions := func(metav1.Time) []corev1.NodeCondition {

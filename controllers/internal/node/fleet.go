@@ -39,8 +39,6 @@ type Fleet struct {
 	Starting func() bool
 	// KubeletPort returns the port that a node advertises. It is nil if the nodes serve none.
 	KubeletPort func(name string) int32
-	// Labels are added to each node when it registers.
-	Labels map[string]string
 	// Imported nodes keep their capacity, addresses and system information; only their conditions are reported.
 	Imported bool
 	// Kubelet returns the state of a node's kubelet service. It is nil unless the nodes have an operating system.
@@ -272,7 +270,6 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 	if len(f.Zones) > 0 {
 		labels[corev1.LabelTopologyRegion], labels[corev1.LabelTopologyZone] = fleetRegion, f.Zones[i%len(f.Zones)]
 	}
-	maps.Copy(labels, f.Labels)
 	capacity := corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("32"), corev1.ResourceMemory: resource.MustParse("256Gi"),
 		corev1.ResourcePods: resource.MustParse("110"), corev1.ResourceEphemeralStorage: resource.MustParse("256Gi"),

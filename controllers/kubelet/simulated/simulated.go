@@ -111,11 +111,6 @@ var _ interface {
 	kubelet.UsageReporter
 } = (*Runtime)(nil)
 
-// New returns a runtime with [Config.KeepReady] set, whose pods have addresses in the range ips. reader may be nil.
-func New(c clock.PassiveClock, ips string, reader kinds.Reader) (*Runtime, error) {
-	return Open(context.Background(), Config{Clock: c, PodCIDR: ips, Reader: reader, KeepReady: true})
-}
-
 // Open returns a runtime with the stored volumes and no pods.
 func Open(ctx context.Context, config Config) (*Runtime, error) {
 	ips, err := netip.ParsePrefix(cmp.Or(config.PodCIDR, DefaultRange))

@@ -24,7 +24,7 @@ var noon = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 func runtime(t *testing.T, ips string) (*Runtime, *clocktesting.FakeClock) {
 	t.Helper()
 	c := clocktesting.NewFakeClock(noon)
-	r, err := New(c, ips, nil)
+	r, err := Open(t.Context(), Config{Clock: c, PodCIDR: ips, KeepReady: true})
 	if err != nil {
 		t.Fatal(err)
 	}

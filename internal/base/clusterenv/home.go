@@ -2,7 +2,6 @@ package clusterenv
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -70,8 +69,6 @@ type Commands struct {
 	Lines []string // for a shell; see [Line]
 	// Test identifies the test, so that its runs keep their leftovers in one folder. It defaults to Dir and Lines.
 	Test string
-	// Unwrapped means that the caller cannot call [Home.Wrap], so only the environment can hide ~/.kube.
-	Unwrapped bool
 	// Private means that they do not rely on links to the user's files. Without the mount, they get an empty HOME.
 	Private bool
 }
@@ -102,9 +99,6 @@ func OpenHome(env []string, commands Commands, warnings io.Writer) (_ *Home, err
 		return nil, nil
 	default:
 		return nil, fmt.Errorf("%s is %q; set it to mount, private, links or real, or unset it", ModeVariable, mode)
-	}
-	if commands.Unwrapped {
-		h.reason = errors.New("another program starts the commands")
 	}
 	if h.reason == nil {
 		if h.mount, err = openMount(h.place); err == nil {

@@ -105,7 +105,8 @@ func TestOnlyNewTestsGetThePrivateHome(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			user := with(newUser(t), ModeVariable, c.mode)
-			home, err := OpenHome(user, Commands{Unwrapped: true, Private: c.private}, t.Output())
+			lines := []string{"rm -r ~/.kube"} // rules out the mount
+			home, err := OpenHome(user, Commands{Lines: lines, Private: c.private}, t.Output())
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -31,6 +31,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/golden/cluster"
+	"kuberow/internal/datadir"
+	"kuberow/internal/server"
 	"kuberow/walkthrough/gitexport"
 )
 
@@ -55,7 +57,7 @@ func TestThePastIsWhatAClientSaw(t *testing.T) {
 	for i := range rounds {
 		busy(t, now, client, fmt.Sprintf("shop-%d", i))
 		if rounds > 1 {
-			if err := cluster.Clock(t.Context(), dir, 4*time.Minute, io.Discard); err != nil {
+			if err := datadir.Clock(t.Context(), dir, 4*time.Minute, io.Discard); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -70,18 +72,18 @@ func TestThePastIsWhatAClientSaw(t *testing.T) {
 	}
 
 	repository := filepath.Join(t.TempDir(), "history")
-	db, err := cluster.OpenToRead(dir)
+	db, err := datadir.OpenToRead(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	if _, err := gitexport.Export(t.Context(), db, repository); err != nil {
+	if _, err := gitexport.Export(t.Context(), db, repository, gitexport.Options{IncludeEvents: true}); err != nil {
 		t.Fatal(err)
 	}
 	commits := commitsOf(t, repository)
 	random := rand.New(rand.NewPCG(1, 2))
 	for range moments {
-		m, err := cluster.MomentOf(t.Context(), db, strconv.FormatInt(first+random.Int64N(last-first+1), 10))
+		m, err := datadir.MomentOf(t.Context(), db, strconv.FormatInt(first+random.Int64N(last-first+1), 10))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -102,15 +104,17 @@ func TestThePastIsWhatAClientSaw(t *testing.T) {
 func TestAnExportAfterAFullDisk(t *testing.T) {
 	dir, repository := t.TempDir(), filepath.Join(t.TempDir(), "history")
 	start(t, dir, cluster.Start).Stop()
-	db, err := cluster.OpenToRead(dir)
+	db, err := datadir.OpenToRead(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	want, err := gitexport.Export(t.Context(), db, repository)
+	options := gitexport.Options{IncludeEvents: true}
+	first, err := gitexport.Export(t.Context(), db, repository, options)
 	if err != nil {
 		t.Fatal(err)
 	}
+	want := first.Commits
 	git := filepath.Join(repository, ".git")
 	packs, _ := filepath.Glob(filepath.Join(git, "objects", "pack", "*.pack"))
 	for _, pack := range packs {
@@ -122,8 +126,8 @@ func TestAnExportAfterAFullDisk(t *testing.T) {
 	if err := os.Remove(filepath.Join(git, "refs", "heads", "main")); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := gitexport.Export(t.Context(), db, repository); err != nil || got != want {
-		t.Errorf("%d commits, %v; want %d", got, err, want)
+	if got, err := gitexport.Export(t.Context(), db, repository, options); err != nil || got.Commits != want {
+		t.Errorf("%d commits, %v; want %d", got.Commits, err, want)
 	}
 	if got := len(commitsOf(t, repository)); got != want {
 		t.Errorf("the repository has %d commits, want %d", got, want)
@@ -150,7 +154,7 @@ func start(t *testing.T, dir string, how func(context.Context, cluster.Config) (
 		if err := c.Stop(); err != nil {
 			t.Error(err)
 		}
-		if err := cluster.Check(context.Background(), dir, io.Discard); err != nil {
+		if err := datadir.Check(context.Background(), dir, io.Discard); err != nil {
 			t.Error(err)
 		}
 	})
@@ -298,14 +302,14 @@ func listAll(t *testing.T, client dynamic.Interface, kinds []schema.GroupVersion
 	return found
 }
 
-func servedAt(t *testing.T, dir string, m cluster.Moment, kinds []schema.GroupVersionResource) objects {
+func servedAt(t *testing.T, dir string, m datadir.Moment, kinds []schema.GroupVersionResource) objects {
 	t.Helper()
 	into := filepath.Join(t.TempDir(), "past")
-	if err := cluster.Fork(t.Context(), dir, into, m.Revision); err != nil {
+	if err := datadir.Fork(t.Context(), dir, into, m.Revision); err != nil {
 		t.Fatal(err)
 	}
 	past := start(t, into, func(ctx context.Context, c cluster.Config) (*cluster.Cluster, error) {
-		return cluster.StartPast(ctx, c, m)
+		return server.StartPast(ctx, c, m)
 	})
 	defer past.Stop()
 	return listAll(t, past.client(t), kinds, 0)

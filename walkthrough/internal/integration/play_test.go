@@ -8,15 +8,15 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/golden/cluster"
-	"kuberow/walkthrough/commands"
+	"kuberow/internal/cli"
+	"kuberow/internal/datadir"
 	"kuberow/walkthrough/play"
 )
 
 // TestMain lets this binary be what lies on the desk.
 func TestMain(m *testing.M) {
-	if slices.Contains(commands.Names, commands.Called()) {
-		commands.Main()
+	if slices.Contains(cli.Names, cli.Called()) {
+		os.Exit(cli.Run(os.Args, cli.StandardStreams()))
 	}
 	os.Exit(m.Run())
 }
@@ -37,7 +37,7 @@ func closed(t *testing.T, d *play.Desk) {
 		t.Fatal(err)
 	}
 	var told strings.Builder
-	if err := cluster.Check(t.Context(), filepath.Join(d.Dir(), ".kuberow"), &told); err != nil {
+	if err := datadir.Check(t.Context(), filepath.Join(d.Dir(), ".kuberow"), &told); err != nil {
 		t.Errorf("%v\n%s", err, &told)
 	}
 }

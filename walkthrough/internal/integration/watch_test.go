@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
-	"kuberow/golden/cluster"
+	"kuberow/internal/datadir"
 	"kuberow/sqlstore/storetest"
 	"kuberow/tables"
 	"kuberow/walkthrough/watch"
@@ -43,7 +43,7 @@ func TestAWatchGoesOnWhereItWas(t *testing.T) {
 	if err := store.WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) }); err != nil {
 		t.Fatal(err)
 	}
-	pods, err := cluster.Kind(t.Context(), nil, "po")
+	pods, err := datadir.Kind(t.Context(), nil, "po")
 	if err != nil {
 		t.Fatal(err)
 	}
