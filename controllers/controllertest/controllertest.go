@@ -29,6 +29,7 @@ import (
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/rest"
 	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 	"kuberow/sqlstore/storetest"
@@ -192,7 +193,7 @@ func InstantKubelet() controllers.Controller {
 				if pod.DeletionTimestamp != nil {
 					now := int64(0)
 					out.Writes = append(out.Writes, controllers.Write{Verb: controllers.Delete, Key: k, Ignore: controllers.Gone, Write: kinds.Write{
-						User: controllers.NodeUser(pod.Spec.NodeName), Resource: controllers.Pods,
+						User: reconcile.NodeUser(pod.Spec.NodeName), Resource: controllers.Pods,
 						Namespace: k.Namespace, Name: k.Name, UID: pod.UID, GracePeriodSeconds: &now,
 					}})
 					continue
@@ -201,7 +202,7 @@ func InstantKubelet() controllers.Controller {
 					continue
 				}
 				out.Writes = append(out.Writes, controllers.Write{Verb: controllers.Mutate, Key: k, Ignore: controllers.Gone, Write: kinds.Write{
-					User: controllers.NodeUser(pod.Spec.NodeName), Resource: controllers.Pods, Subresource: "status",
+					User: reconcile.NodeUser(pod.Spec.NodeName), Resource: controllers.Pods, Subresource: "status",
 					Namespace: k.Namespace, Name: k.Name,
 					Mutate: func(obj runtime.Object) error {
 						p := obj.(*corev1.Pod)

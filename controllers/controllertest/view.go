@@ -134,11 +134,11 @@ func (v *View) Owned(gr schema.GroupResource, uid types.UID) []runtime.Object {
 }
 
 // Dependents is View's.
-func (v *View) Dependents(uid types.UID) []controllers.Dependent {
-	var out []controllers.Dependent
+func (v *View) Dependents(uid types.UID) []reconcile.Dependent {
+	var out []reconcile.Dependent
 	for _, res := range v.registry.All() {
 		for _, obj := range v.Owned(res.GroupResource(), uid) {
-			out = append(out, controllers.Dependent{Resource: res.GroupResource(), Object: obj})
+			out = append(out, reconcile.Dependent{Resource: res.GroupResource(), Object: obj})
 		}
 	}
 	return out

@@ -25,7 +25,7 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/api/stream"
-	"kuberow/controllers"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/kubelet"
 	"kuberow/sqlstore"
 )
@@ -47,8 +47,8 @@ type world struct {
 
 	unreadable map[schema.GroupResource]error // fails the Reader's calls
 
-	woken  chan controllers.Key
-	again  map[controllers.Key]time.Time
+	woken  chan reconcile.Key
+	again  map[reconcile.Key]time.Time
 	events []string // kind reason message, in the order told
 	writes []string // verb subresource name
 
@@ -60,7 +60,7 @@ var start = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 func newWorld(t *testing.T) *world {
 	return &world{
 		t: t, clock: clocktesting.NewFakeClock(start), objects: map[string]runtime.Object{},
-		woken: make(chan controllers.Key, 1000), again: map[controllers.Key]time.Time{},
+		woken: make(chan reconcile.Key, 1000), again: map[reconcile.Key]time.Time{},
 	}
 }
 
@@ -72,7 +72,7 @@ func (w *world) start(r kubelet.Runtime, edit ...func(*kubelet.Config)) {
 	w.t.Helper()
 	c := kubelet.Config{
 		Runtime: r, Clock: w.clock, Reader: w, Cluster: &kinds.Cluster{},
-		Wake: func(k controllers.Key) { w.woken <- k },
+		Wake: func(k reconcile.Key) { w.woken <- k },
 		NodeAddresses: func(node string) []corev1.NodeAddress {
 			if node != "node-1" {
 				return nil
@@ -183,7 +183,7 @@ func (w *world) List(_ context.Context, gr schema.GroupResource, namespace strin
 	return out, nil
 }
 
-// view is world as a controllers.View.
+// view is world as a reconcile.View.
 type view struct{ *world }
 
 func (v view) Context() context.Context                               { return context.Background() }
@@ -191,9 +191,9 @@ func (v view) Revision() int64                                        { return i
 func (v view) Now() time.Time                                         { return v.clock.Now() }
 func (v view) Cluster() *kinds.Cluster                                { return &kinds.Cluster{} }
 func (v view) Registry() *kinds.Registry                              { return coreKinds }
-func (v view) Cause(controllers.Key) sqlstore.Cause                   { return sqlstore.Cause{} }
+func (v view) Cause(reconcile.Key) sqlstore.Cause                     { return sqlstore.Cause{} }
 func (v view) Random(n int) string                                    { return "abcde"[:n] }
-func (v view) Dependents(types.UID) []controllers.Dependent           { return nil }
+func (v view) Dependents(types.UID) []reconcile.Dependent             { return nil }
 func (v view) Owned(schema.GroupResource, types.UID) []runtime.Object { return nil }
 func (v view) Get(gr schema.GroupResource, namespace, name string) runtime.Object {
 	o, _ := v.read(gr, namespace, name)
@@ -205,12 +205,12 @@ func (v view) List(gr schema.GroupResource, namespace string, s labels.Selector)
 	return out
 }
 
-func key(name string) controllers.Key { return controllers.Key{Namespace: "default", Name: name} }
+func key(name string) reconcile.Key { return reconcile.Key{Namespace: "default", Name: name} }
 
 // step runs Step for pods and applies its writes; it says how many were writes to the API.
 func (w *world) step(names ...string) int {
 	w.t.Helper()
-	var keys []controllers.Key
+	var keys []reconcile.Key
 	for _, n := range names {
 		keys = append(keys, key(n))
 		delete(w.again, key(n))
@@ -218,14 +218,14 @@ func (w *world) step(names ...string) int {
 	return w.carryOut(w.k.Step(view{w}, keys))
 }
 
-func (w *world) carryOut(out controllers.Outcome) int {
+func (w *world) carryOut(out reconcile.Outcome) int {
 	w.t.Helper()
 	for k, t := range out.Again {
 		w.again[k] = t
 	}
 	n := 0
 	for _, x := range out.Writes {
-		if x.Verb == controllers.Record {
+		if x.Verb == reconcile.Record {
 			w.events = append(w.events, x.Event.Type+" "+x.Event.Reason+" "+x.Event.Message)
 			continue
 		}
@@ -235,10 +235,10 @@ func (w *world) carryOut(out controllers.Outcome) int {
 	return n
 }
 
-func (w *world) apply(x controllers.Write) {
+func (w *world) apply(x reconcile.Write) {
 	w.t.Helper()
 	w.writes = append(w.writes, fmt.Sprintf("%s %s %s", x.Verb, x.Subresource, x.Name))
-	if x.Verb == controllers.Create {
+	if x.Verb == reconcile.Create {
 		w.put(x.Resource, x.Object)
 		return
 	}
@@ -247,9 +247,9 @@ func (w *world) apply(x controllers.Write) {
 		return
 	}
 	switch x.Verb {
-	case controllers.Delete:
+	case reconcile.Delete:
 		w.drop(x.Resource, x.Namespace, x.Name)
-	case controllers.Mutate:
+	case reconcile.Mutate:
 		if err := x.Mutate(p); err != nil {
 			w.t.Fatal(err)
 		}

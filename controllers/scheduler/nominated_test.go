@@ -15,6 +15,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/scheduler"
 )
 
@@ -66,11 +67,11 @@ func TestNominatedPodsKeepTheirNode(t *testing.T) {
 func TestDisplacedPodsLookAgain(t *testing.T) {
 	v := controllertest.NewView(t, node("a"), pod("x", on("a"), asks("2")),
 		pod("less", asks("4"), weighs(5), nominatedFor("a")), pod("p", asks("3"), weighs(6)))
-	out := scheduler.New().Step(v, []controllers.Key{{Namespace: "default", Name: "p"}})
+	out := scheduler.New().Step(v, []reconcile.Key{{Namespace: "default", Name: "p"}})
 	if got, want := placed(v, out), (map[string]string{"less": "", "p": "a"}); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if at := out.Again[controllers.Key{Namespace: "default", Name: "less"}]; !at.Equal(v.Now()) {
+	if at := out.Again[reconcile.Key{Namespace: "default", Name: "less"}]; !at.Equal(v.Now()) {
 		t.Errorf("again: %v", out.Again)
 	}
 }
@@ -90,7 +91,7 @@ func TestManyPreemptInOneStep(t *testing.T) {
 		taken[node]++
 	}
 	for _, w := range out.Writes {
-		if w.Verb == controllers.Delete {
+		if w.Verb == reconcile.Delete {
 			gone[w.Name]++
 		}
 	}
@@ -112,7 +113,7 @@ func TestPreemptionComesToAnEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	e.Create(controllers.PriorityClasses, &schedulingv1.PriorityClass{
+	e.Create(reconcile.PriorityClasses, &schedulingv1.PriorityClass{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "scheduling.k8s.io/v1", Kind: "PriorityClass"},
 		ObjectMeta: metav1.ObjectMeta{Name: "high"}, Value: 1000})
 	make := func(name, cpu, class string) {
@@ -120,14 +121,14 @@ func TestPreemptionComesToAnEnd(t *testing.T) {
 			p.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}
 			p.Spec.PriorityClassName, p.Spec.Containers[0].Image = class, "x"
 		})
-		e.Create(controllers.Pods, p)
+		e.Create(reconcile.Pods, p)
 	}
 	node := func(name string) string {
-		return controllertest.Get[*corev1.Pod](e, controllers.Pods, "default", name).Spec.NodeName
+		return controllertest.Get[*corev1.Pod](e, reconcile.Pods, "default", name).Spec.NodeName
 	}
 	leave := func(name string) { // what a kubelet does when the containers have stopped
 		now := int64(0)
-		w := kinds.Write{User: e.Admin, Resource: controllers.Pods, Namespace: "default", Name: name, GracePeriodSeconds: &now}
+		w := kinds.Write{User: e.Admin, Resource: reconcile.Pods, Namespace: "default", Name: name, GracePeriodSeconds: &now}
 		if _, err := e.REST.Client().Delete(t.Context(), w); err != nil {
 			t.Fatal(err)
 		}
@@ -139,7 +140,7 @@ func TestPreemptionComesToAnEnd(t *testing.T) {
 	make("vip", "32", "high")
 	settle()
 	for _, name := range []string{"a", "b"} {
-		if node(name) != "node-1" || controllertest.Get[*corev1.Pod](e, controllers.Pods, "default", name).DeletionTimestamp == nil {
+		if node(name) != "node-1" || controllertest.Get[*corev1.Pod](e, reconcile.Pods, "default", name).DeletionTimestamp == nil {
 			t.Fatalf("%s is not on its way out", name)
 		}
 		make("after-"+name, "16", "") // as a ReplicaSet replaces it at once
@@ -152,7 +153,7 @@ func TestPreemptionComesToAnEnd(t *testing.T) {
 		t.Errorf("vip on %q, after-a on %q, after-b on %q", node("vip"), node("after-a"), node("after-b"))
 	}
 	preempted := 0
-	for _, event := range controllertest.List[*corev1.Event](e, controllers.Resource{Resource: "events"}, "default") {
+	for _, event := range controllertest.List[*corev1.Event](e, reconcile.Resource{Resource: "events"}, "default") {
 		if event.Reason == "Preempted" {
 			preempted++
 		}

@@ -22,6 +22,8 @@ import (
 	"kuberow/walkthrough/ripple"
 )
 
+var deployments = appsv1.Resource("deployments")
+
 // start gives a cluster with its controllers, at rest.
 func start(t *testing.T) (*controllertest.Env, func()) {
 	t.Helper()
@@ -81,7 +83,7 @@ func draw(t *testing.T, e *controllertest.Env, o ripple.Options) string {
 
 func TestTheRippleOfADeployment(t *testing.T) {
 	e, rest := start(t)
-	e.Create(controllers.Deployments, web(2))
+	e.Create(deployments, web(2))
 	rest()
 	compare(t, draw(t, e, ripple.Options{}), `
 One create by test, 17 rows.
@@ -96,7 +98,7 @@ test wrote 1. Four components wrote 16 more in N ms.
     N ms    ○─╯      deployment-controller  2 of 2 ready
                      and 5 events, 2 intermediate updates
 `)
-	e.Mutate(controllers.Deployments, "default", "web", "", func(obj runtime.Object) { *obj.(*appsv1.Deployment).Spec.Replicas = 40 })
+	e.Mutate(deployments, "default", "web", "", func(obj runtime.Object) { *obj.(*appsv1.Deployment).Spec.Replicas = 40 })
 	rest()
 	compare(t, draw(t, e, ripple.Options{Width: 60}), `
 One update by test, 167 rows.
@@ -168,9 +170,9 @@ func TestAFieldIsWordedByWhatPeopleCallIt(t *testing.T) {
 // At any width each line has its place on a screen; into a pipe nothing is cut.
 func TestEveryLineFits(t *testing.T) {
 	e, rest := start(t)
-	e.Create(controllers.Deployments, web(3))
+	e.Create(deployments, web(3))
 	rest()
-	e.Mutate(controllers.Deployments, "default", "web", "", func(obj runtime.Object) { obj.(*appsv1.Deployment).Spec.Template.Spec.Containers[0].Image = "nginx:2" })
+	e.Mutate(deployments, "default", "web", "", func(obj runtime.Object) { obj.(*appsv1.Deployment).Spec.Template.Spec.Containers[0].Image = "nginx:2" })
 	rest()
 	db := e.Store.Reader()
 	changes, err := ripple.Changes(t.Context(), db, ripple.Filter{})
@@ -213,9 +215,9 @@ func compare(t *testing.T, got, want string) {
 // A ripple is the set of revisions whose causes, walked back one by one, end in that command line.
 func TestARippleIsWhatLeadsBackToItsOrigin(t *testing.T) {
 	e, rest := start(t)
-	e.Create(controllers.Deployments, web(5))
+	e.Create(deployments, web(5))
 	rest()
-	e.Delete(controllers.Deployments, "default", "web", "Foreground")
+	e.Delete(deployments, "default", "web", "Foreground")
 	rest()
 	var requests []struct {
 		Revision int64

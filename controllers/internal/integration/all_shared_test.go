@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // A quantity such as 0.5Gi holds a pointer, so adding to a shallow copy changes the original.
@@ -22,10 +22,10 @@ func TestOverheadDoesNotChangeAPod(t *testing.T) {
 	e.Create(nodev1.Resource("runtimeclasses"), &nodev1.RuntimeClass{
 		ObjectMeta: metav1.ObjectMeta{Name: "sandbox"}, Handler: "runc", Overhead: &nodev1.Overhead{PodFixed: memory("10Mi")},
 	})
-	e.Create(controllers.ResourceQuotas,
+	e.Create(reconcile.ResourceQuotas,
 		&corev1.ResourceQuota{ObjectMeta: meta, Spec: corev1.ResourceQuotaSpec{Hard: memory("9Gi")}})
 	fixture.Run(t, r)
-	e.Create(controllers.Pods, &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{
+	e.Create(reconcile.Pods, &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{
 		RuntimeClassName: new("sandbox"),
 		Resources:        &corev1.ResourceRequirements{Limits: memory("1.5Gi")},
 		Containers: []corev1.Container{
@@ -33,7 +33,7 @@ func TestOverheadDoesNotChangeAPod(t *testing.T) {
 		},
 	}})
 	fixture.Run(t, r)
-	spec := controllertest.Get[*corev1.Pod](e, controllers.Pods, "default", "web").Spec
+	spec := controllertest.Get[*corev1.Pod](e, reconcile.Pods, "default", "web").Spec
 	got := spec.Resources.Requests.Memory().String() + " " + spec.Resources.Limits.Memory().String()
 	if spec.NodeName == "" || got != "512Mi 1536Mi" {
 		t.Errorf("the pod has node %q, and the request and limit %s", spec.NodeName, got)
@@ -43,9 +43,9 @@ func TestOverheadDoesNotChangeAPod(t *testing.T) {
 func TestMutationOfACachedObjectIsDetected(t *testing.T) {
 	e := controllertest.New(t)
 	check := e.REST.Objects().DetectMutations()
-	e.Create(controllers.ConfigMaps, fixture.ConfigMap("a"))
+	e.Create(reconcile.ConfigMaps, fixture.ConfigMap("a"))
 	before := check()
-	controllertest.Get[*corev1.ConfigMap](e, controllers.ConfigMaps, "default", "a").Immutable = new(true)
+	controllertest.Get[*corev1.ConfigMap](e, reconcile.ConfigMaps, "default", "a").Immutable = new(true)
 	if after := check(); before != nil || after == nil {
 		t.Errorf("got %v before the mutation, and %v after it", before, after)
 	}

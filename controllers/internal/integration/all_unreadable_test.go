@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/internal/encryption"
 	"kuberow/internal/encryption/upstreamtest"
@@ -251,7 +250,7 @@ func TestUnreadablePodBlocksOnlyItsOwner(t *testing.T) {
 	for _, key := range []string{d.row("pods/default/a-").Key, "/registry/pods/default/stray"} {
 		d.write(sqlstore.Op{Type: sqlstore.OpPut, Key: key, Value: []byte("garbage")})
 	}
-	d.Mutate(controllers.ReplicaSets, "default", "a", "", func(obj runtime.Object) {
+	d.Mutate(reconcile.ReplicaSets, "default", "a", "", func(obj runtime.Object) {
 		obj.(metav1.Object).SetLabels(map[string]string{"touched": "yes"})
 	})
 	d.create("replicasets", `{metadata: {name: b}, spec: {`+strings.ReplaceAll(template, "app: a", "app: b")+`}}`)
@@ -329,8 +328,8 @@ func TestUnreadableCRDKeepsTheNamespaceOfItsObjects(t *testing.T) {
 	d.write(sqlstore.Op{Type: sqlstore.OpPut, Key: ray, Value: []byte(`{}`)})
 	crd := d.resource("customresourcedefinitions").Key("", "rays.example.com")
 	d.write(sqlstore.Op{Type: sqlstore.OpPut, Key: crd, Value: []byte("garbage")})
-	d.Delete(controllers.Namespaces, "", "a", "")
-	d.Delete(controllers.Namespaces, "", "b", "")
+	d.Delete(reconcile.Namespaces, "", "a", "")
+	d.Delete(reconcile.Namespaces, "", "b", "")
 	d.run(0)
 	d.expect("unreadable", says("namespaces/a", "rays.example.com is not served")+` AND NOT has('namespaces/b')`)
 	d.write(sqlstore.Op{Type: sqlstore.OpDelete, Key: ray})
@@ -361,7 +360,7 @@ func TestUnreadableUntilTheKeyOfUpstreamsSecretsReturns(t *testing.T) {
 		name := strings.ToLower(policy)
 		d.create("configmaps", `metadata: {name: `+name+`}`)
 		put(name, "configmaps/default/"+name)
-		d.Delete(controllers.ConfigMaps, "default", name, policy)
+		d.Delete(reconcile.ConfigMaps, "default", name, policy)
 	}
 	d.run(time.Minute)
 	d.expect("without the key", `rows('secrets/') = 4 AND has('configmaps/default/dep')
@@ -373,7 +372,7 @@ func TestUnreadableUntilTheKeyOfUpstreamsSecretsReturns(t *testing.T) {
 	d.expect("with the key", `rows('secrets/') = 2 AND has('secrets/default/orphan') AND has('configmaps/default/dep')
 		AND NOT has('configmaps/default/orphan') AND NOT has('configmaps/default/foreground')`)
 
-	d.Delete(controllers.Secrets, "default", "owner", "")
+	d.Delete(reconcile.Secrets, "default", "owner", "")
 	d.run(0)
 	d.expect("after the owner's deletion", `NOT has('configmaps/default/dep')`)
 }

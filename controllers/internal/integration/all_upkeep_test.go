@@ -9,16 +9,19 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/apiserver"
 	"kuberow/controllers/internal/fixture"
+	nodes "kuberow/controllers/internal/node"
+	"kuberow/controllers/internal/reconcile"
+	services "kuberow/controllers/internal/service"
 )
 
 // TestDefinitionsHaveAPIServices: one comes and goes with a served version; a person's own stays as it is.
 func TestDefinitionsHaveAPIServices(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, controllers.DefinitionNames(), controllers.DefinitionFinalizer(), controllers.APIServiceRegistration())
-	e.Create(controllers.APIServices, &apiregistrationv1.APIService{
+	r := e.Runner(1, apiserver.DefinitionNames(), apiserver.DefinitionFinalizer(), apiserver.APIServiceRegistration())
+	e.Create(reconcile.APIServices, &apiregistrationv1.APIService{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apiregistration.k8s.io/v1", Kind: "APIService"},
 		ObjectMeta: metav1.ObjectMeta{Name: "v2.example.com"},
 		Spec:       apiregistrationv1.APIServiceSpec{Group: "example.com", Version: "v2", GroupPriorityMinimum: 7, VersionPriority: 7},
@@ -29,28 +32,28 @@ func TestDefinitionsHaveAPIServices(t *testing.T) {
 	d.Spec.Versions = append(d.Spec.Versions, second)
 	priorities := func(name string) [2]int32 {
 		fixture.Run(t, r)
-		s := controllertest.Get[*apiregistrationv1.APIService](e, controllers.APIServices, "", name)
+		s := controllertest.Get[*apiregistrationv1.APIService](e, reconcile.APIServices, "", name)
 		if s == nil {
 			return [2]int32{}
 		}
 		return [2]int32{s.Spec.GroupPriorityMinimum, s.Spec.VersionPriority}
 	}
-	e.Create(controllers.CustomResourceDefinitions, d)
+	e.Create(reconcile.CustomResourceDefinitions, d)
 	if got := priorities("v1.example.com"); got != [2]int32{1000, 100} {
 		t.Errorf("with its definition: %v", got)
 	}
-	e.Delete(controllers.APIServices, "", "v1.example.com", "")
+	e.Delete(reconcile.APIServices, "", "v1.example.com", "")
 	if got := priorities("v1.example.com"); got != [2]int32{1000, 100} {
 		t.Errorf("after it was deleted: %v", got)
 	}
-	e.Delete(controllers.CustomResourceDefinitions, "", "aaas.example.com", "")
+	e.Delete(reconcile.CustomResourceDefinitions, "", "aaas.example.com", "")
 	if got := priorities("v1.example.com"); got != [2]int32{} {
 		t.Errorf("without its definition: %v", got)
 	}
 	if got := priorities("v2.example.com"); got != [2]int32{7, 7} {
 		t.Errorf("a person's own: %v", got)
 	}
-	if d := controllertest.Get[*v1.CustomResourceDefinition](e, controllers.CustomResourceDefinitions, "", "aaas.example.com"); d != nil {
+	if d := controllertest.Get[*v1.CustomResourceDefinition](e, reconcile.CustomResourceDefinitions, "", "aaas.example.com"); d != nil {
 		t.Errorf("the definition is still there: %v", d.Status)
 	}
 }
@@ -58,15 +61,15 @@ func TestDefinitionsHaveAPIServices(t *testing.T) {
 // TestServiceCIDRStaysWhileInUse: ready at once; while something has an address of it alone it stays, and a moment longer.
 func TestServiceCIDRStaysWhileInUse(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, controllers.ServiceCIDR())
-	e.Create(controllers.ServiceCIDRs, &networkingv1.ServiceCIDR{
+	r := e.Runner(1, services.ServiceCIDR())
+	e.Create(reconcile.ServiceCIDRs, &networkingv1.ServiceCIDR{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "ServiceCIDR"},
 		ObjectMeta: metav1.ObjectMeta{Name: "c"},
 		Spec:       networkingv1.ServiceCIDRSpec{CIDRs: []string{"10.97.0.0/24"}},
 	})
 	state := func() string {
 		fixture.Run(t, r)
-		c := controllertest.Get[*networkingv1.ServiceCIDR](e, controllers.ServiceCIDRs, "", "c")
+		c := controllertest.Get[*networkingv1.ServiceCIDR](e, reconcile.ServiceCIDRs, "", "c")
 		if c == nil {
 			return "gone"
 		}
@@ -78,16 +81,16 @@ func TestServiceCIDRStaysWhileInUse(t *testing.T) {
 	if got := state(); got != "True " {
 		t.Errorf("new: %q", got)
 	}
-	e.Create(controllers.IPAddresses, &networkingv1.IPAddress{
+	e.Create(reconcile.IPAddresses, &networkingv1.IPAddress{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "IPAddress"},
 		ObjectMeta: metav1.ObjectMeta{Name: "10.97.0.9", Labels: map[string]string{networkingv1.LabelManagedBy: "ipallocator.k8s.io"}},
 		Spec:       networkingv1.IPAddressSpec{ParentRef: &networkingv1.ParentReference{Resource: "services", Namespace: "default", Name: "s"}},
 	})
-	e.Delete(controllers.ServiceCIDRs, "", "c", "")
+	e.Delete(reconcile.ServiceCIDRs, "", "c", "")
 	if got := state(); got != "False Terminating" {
 		t.Errorf("deleted and in use: %q", got)
 	}
-	e.Delete(controllers.IPAddresses, "", "10.97.0.9", "")
+	e.Delete(reconcile.IPAddresses, "", "10.97.0.9", "")
 	if got := state(); got == "gone" {
 		t.Error("gone at once")
 	}
@@ -95,10 +98,10 @@ func TestServiceCIDRStaysWhileInUse(t *testing.T) {
 
 func TestNodesHaveATTL(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, controllers.NodeTTL())
-	e.Create(controllers.Nodes, &corev1.Node{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}, ObjectMeta: metav1.ObjectMeta{Name: "n"}})
+	r := e.Runner(1, nodes.NodeTTL())
+	e.Create(reconcile.Nodes, &corev1.Node{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}, ObjectMeta: metav1.ObjectMeta{Name: "n"}})
 	fixture.Run(t, r)
-	n := controllertest.Get[*corev1.Node](e, controllers.Nodes, "", "n")
+	n := controllertest.Get[*corev1.Node](e, reconcile.Nodes, "", "n")
 	if got := n.Annotations[corev1.ObjectTTLAnnotationKey]; got != "0" {
 		t.Errorf("annotation %q", got)
 	}

@@ -6,8 +6,8 @@ import (
 	v1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/apiserver"
 	"kuberow/controllers/internal/fixture"
 	"kuberow/controllers/internal/reconcile"
 )
@@ -36,7 +36,7 @@ func TestEveryTerminatingCRDInABatchIsRequeued(t *testing.T) {
 			reconcile.Creation(k, res.GroupResource(), fixture.ConfigMap("instance")),
 		}}, 2)
 	}
-	if out := controllers.DefinitionFinalizer().Step(v, keys); len(out.Again) != len(keys) {
+	if out := apiserver.DefinitionFinalizer().Step(v, keys); len(out.Again) != len(keys) {
 		t.Errorf("requeued %v, want all of %v", out.Again, keys)
 	}
 }

@@ -8,15 +8,16 @@ import (
 	v1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/apiserver"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // conditionsOf tells the conditions of a definition in short.
 func conditionsOf(e *controllertest.Env, name string) string {
 	text := ""
-	if d := controllertest.Get[*v1.CustomResourceDefinition](e, controllers.CustomResourceDefinitions, "", name); d != nil {
+	if d := controllertest.Get[*v1.CustomResourceDefinition](e, reconcile.CustomResourceDefinitions, "", name); d != nil {
 		for _, c := range d.Status.Conditions {
 			text += string(c.Type) + "=" + string(c.Status) + " " + c.Reason + ";"
 		}
@@ -28,10 +29,10 @@ func conditionsOf(e *controllertest.Env, name string) string {
 func TestNamesOfDefinitions(t *testing.T) {
 	const accepted = "NamesAccepted=True NoConflicts;Established=True InitialNamesAccepted;"
 	e := controllertest.New(t)
-	r := e.Runner(1, controllers.DefinitionNames(), controllers.DefinitionFinalizer())
-	e.Create(controllers.CustomResourceDefinitions, fixture.CRD("aaas", "aaa", "x"))
+	r := e.Runner(1, apiserver.DefinitionNames(), apiserver.DefinitionFinalizer())
+	e.Create(reconcile.CustomResourceDefinitions, fixture.CRD("aaas", "aaa", "x"))
 	fixture.Run(t, r)
-	e.Create(controllers.CustomResourceDefinitions, fixture.CRD("bbbs", "bbb", "x"))
+	e.Create(reconcile.CustomResourceDefinitions, fixture.CRD("bbbs", "bbb", "x"))
 	fixture.Run(t, r)
 	if got := conditionsOf(e, "aaas.example.com"); got != accepted {
 		t.Errorf("the first: %s", got)
@@ -39,7 +40,7 @@ func TestNamesOfDefinitions(t *testing.T) {
 	if got := conditionsOf(e, "bbbs.example.com"); got != "NamesAccepted=False ShortNamesConflict;Established=False NotAccepted;" {
 		t.Errorf("the second: %s", got)
 	}
-	e.Delete(controllers.CustomResourceDefinitions, "", "aaas.example.com", "")
+	e.Delete(reconcile.CustomResourceDefinitions, "", "aaas.example.com", "")
 	fixture.Run(t, r)
 	if got := conditionsOf(e, "aaas.example.com"); got != "" {
 		t.Errorf("the first is still there: %s", got)
@@ -51,8 +52,8 @@ func TestNamesOfDefinitions(t *testing.T) {
 
 func TestFlowSchemasThatDangle(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, controllers.FlowSchemaStatus())
-	e.Create(controllers.FlowSchemas, &flowcontrolv1.FlowSchema{
+	r := e.Runner(1, apiserver.FlowSchemaStatus())
+	e.Create(reconcile.FlowSchemas, &flowcontrolv1.FlowSchema{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "flowcontrol.apiserver.k8s.io/v1", Kind: "FlowSchema"},
 		ObjectMeta: metav1.ObjectMeta{Name: "f"},
 		Spec: flowcontrolv1.FlowSchemaSpec{MatchingPrecedence: 9,
@@ -60,7 +61,7 @@ func TestFlowSchemasThatDangle(t *testing.T) {
 	})
 	dangling := func() flowcontrolv1.ConditionStatus {
 		fixture.Run(t, r)
-		f := controllertest.Get[*flowcontrolv1.FlowSchema](e, controllers.FlowSchemas, "", "f")
+		f := controllertest.Get[*flowcontrolv1.FlowSchema](e, reconcile.FlowSchemas, "", "f")
 		if len(f.Status.Conditions) != 1 {
 			t.Fatalf("conditions: %v", f.Status.Conditions)
 		}
@@ -69,7 +70,7 @@ func TestFlowSchemasThatDangle(t *testing.T) {
 	if got := dangling(); got != flowcontrolv1.ConditionTrue {
 		t.Errorf("without its level: %s", got)
 	}
-	e.Create(controllers.PriorityLevels, &flowcontrolv1.PriorityLevelConfiguration{
+	e.Create(reconcile.PriorityLevels, &flowcontrolv1.PriorityLevelConfiguration{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "flowcontrol.apiserver.k8s.io/v1", Kind: "PriorityLevelConfiguration"},
 		ObjectMeta: metav1.ObjectMeta{Name: "p"},
 		Spec: flowcontrolv1.PriorityLevelConfigurationSpec{Type: flowcontrolv1.PriorityLevelEnablementLimited,
@@ -83,18 +84,18 @@ func TestFlowSchemasThatDangle(t *testing.T) {
 // TestKeeper: what the cluster cannot be without comes back.
 func TestKeeper(t *testing.T) {
 	e := controllertest.New(t)
-	kept := []controllers.Kept{{Resource: controllers.Services, Object: &corev1.Service{
+	kept := []apiserver.Kept{{Resource: reconcile.Services, Object: &corev1.Service{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
 		ObjectMeta: metav1.ObjectMeta{Name: "kubernetes", Namespace: "default"},
 		Spec:       corev1.ServiceSpec{ClusterIP: "10.96.0.1", Ports: []corev1.ServicePort{{Port: 443}}},
 	}}}
-	r := e.Runner(1, controllers.Keeper(func() []controllers.Kept { return kept }))
+	r := e.Runner(1, apiserver.Keeper(func() []apiserver.Kept { return kept }))
 	for _, when := range []string{"at the start", "after a deletion"} {
 		fixture.Run(t, r)
-		svc := controllertest.Get[*corev1.Service](e, controllers.Services, "default", "kubernetes")
+		svc := controllertest.Get[*corev1.Service](e, reconcile.Services, "default", "kubernetes")
 		if svc == nil || svc.Spec.ClusterIP != "10.96.0.1" {
 			t.Fatalf("%s: %v", when, svc)
 		}
-		e.Delete(controllers.Services, "default", "kubernetes", "")
+		e.Delete(reconcile.Services, "default", "kubernetes", "")
 	}
 }

@@ -7,8 +7,9 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/auth"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestSigningRequestsExpire(t *testing.T) {
@@ -33,7 +34,7 @@ func TestSigningRequestsExpire(t *testing.T) {
 		for age, deletions := range map[time.Duration]int{test.lifetime: 0, test.lifetime + time.Second: 1} {
 			v := controllertest.NewView(t, r)
 			v.Time = now.Add(age)
-			out := controllers.CertificateCleaner().Step(v, []controllers.Key{{Name: name}})
+			out := auth.CertificateCleaner().Step(v, []reconcile.Key{{Name: name}})
 			if len(out.Writes) != deletions {
 				t.Errorf("%s, after %v: %q, want %d deletions", name, age, v.Told(out), deletions)
 			}
@@ -47,7 +48,7 @@ func TestACustomConditionDoesNotExpireASigningRequest(t *testing.T) {
 		{Type: "Reviewed", LastUpdateTime: metav1.NewTime(controllertest.Now.Add(-2 * time.Hour))},
 	}
 	v := controllertest.NewView(t, r)
-	if out := controllers.CertificateCleaner().Step(v, []controllers.Key{{Name: "r"}}); len(out.Writes) > 0 {
+	if out := auth.CertificateCleaner().Step(v, []reconcile.Key{{Name: "r"}}); len(out.Writes) > 0 {
 		t.Errorf("unexpected writes: %q", v.Told(out))
 	}
 }

@@ -17,9 +17,10 @@ import (
 
 	"kuberow/api/auth"
 	"kuberow/api/kinds"
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	authcontrollers "kuberow/controllers/internal/auth"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // requestFor makes a CertificateSigningRequest.
@@ -56,7 +57,8 @@ func TestRequestsAreSigned(t *testing.T) {
 		t.Fatal(err)
 	}
 	e.Cluster.Access = auth.Access{Authorizer: authorizer, Authenticator: &auth.Authenticator{}}
-	r := e.Runner(1, controllers.CertificateApproving(), controllers.CertificateSigning(pki.SignRequest), controllers.CertificateCleaner())
+	r := e.Runner(1, authcontrollers.CertificateApproving(), authcontrollers.CertificateSigning(pki.SignRequest),
+		authcontrollers.CertificateCleaner())
 	client, kubelet := certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName
 	auth, digital := certificatesv1.UsageClientAuth, certificatesv1.UsageDigitalSignature
 	for _, csr := range []*certificatesv1.CertificateSigningRequest{
@@ -66,11 +68,11 @@ func TestRequestsAreSigned(t *testing.T) {
 		requestFor(t, "node", kubelet, "system:node:n1", "system:nodes", digital, auth),
 		requestFor(t, "impostor", kubelet, "jane", "system:nodes", digital, auth),
 	} {
-		e.Create(controllers.SigningRequests, csr)
+		e.Create(reconcile.SigningRequests, csr)
 	}
 	for _, name := range []string{"jane", "server"} {
 		_, err := e.REST.Client().Mutate(t.Context(), kinds.Write{
-			User: e.Admin, Agent: "test", Resource: controllers.SigningRequests, Subresource: "approval", Name: name,
+			User: e.Admin, Agent: "test", Resource: reconcile.SigningRequests, Subresource: "approval", Name: name,
 			Mutate: approve,
 		})
 		if err != nil {
@@ -81,7 +83,7 @@ func TestRequestsAreSigned(t *testing.T) {
 	for name, want := range map[string]string{
 		"jane": "signed", "server": "invalid usage for client certificate: server auth", "waits": "", "node": "signed", "impostor": "",
 	} {
-		csr := controllertest.Get[*certificatesv1.CertificateSigningRequest](e, controllers.SigningRequests, "", name)
+		csr := controllertest.Get[*certificatesv1.CertificateSigningRequest](e, reconcile.SigningRequests, "", name)
 		got := ""
 		for _, c := range csr.Status.Conditions {
 			if c.Type == certificatesv1.CertificateFailed {
@@ -116,8 +118,8 @@ func approve(obj runtime.Object) error {
 func TestApprovalIsRetriedWithoutPermission(t *testing.T) {
 	csr := requestFor(t, "node", certificatesv1.KubeAPIServerClientKubeletSignerName, "system:node:n1", "system:nodes",
 		certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth)
-	key := controllers.Key{Name: csr.Name}
-	out := controllers.CertificateApproving().Step(controllertest.NewView(t, csr), []controllers.Key{key})
+	key := reconcile.Key{Name: csr.Name}
+	out := authcontrollers.CertificateApproving().Step(controllertest.NewView(t, csr), []reconcile.Key{key})
 	if len(out.Writes) > 0 || !out.Again[key].After(controllertest.Now) {
 		t.Errorf("%d writes, and a retry at %v", len(out.Writes), out.Again[key])
 	}

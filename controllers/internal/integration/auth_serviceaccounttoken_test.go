@@ -13,9 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/auth"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func signToken(t kinds.Token) (string, error) {
@@ -49,7 +50,7 @@ func account(name string, secrets ...string) *corev1.ServiceAccount {
 // TestTokenSecrets: what is missing is filled in, what is there stays, and what is for nobody goes.
 func TestTokenSecrets(t *testing.T) {
 	const filled = "ca.crt=CA namespace=default token=token of default/a a-uid in s uid=a-uid"
-	key := controllers.Key{Namespace: "default", Name: "s", UID: "a-uid"}
+	key := reconcile.Key{Namespace: "default", Name: "s", UID: "a-uid"}
 	opaque := tokenSecret("a", "", nil)
 	opaque.Type = corev1.SecretTypeOpaque
 	for _, c := range []struct {
@@ -73,12 +74,12 @@ func TestTokenSecrets(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := controllertest.NewView(t, c.have...)
-			out := controllers.ServiceAccountToken(signToken).Step(v, []controllers.Key{key})
+			out := auth.ServiceAccountToken(signToken).Step(v, []reconcile.Key{key})
 			if got := strings.Join(v.Told(out), ", "); got != c.told {
 				t.Fatalf("%q, want %q", got, c.told)
 			}
 			if c.want != "" {
-				s := v.Changed(out, controllers.Secrets, "default", "s").(*corev1.Secret)
+				s := v.Changed(out, reconcile.Secrets, "default", "s").(*corev1.Secret)
 				got := ""
 				for _, k := range slices.Sorted(maps.Keys(s.Data)) {
 					got += k + "=" + string(s.Data[k]) + " "
@@ -88,14 +89,14 @@ func TestTokenSecrets(t *testing.T) {
 				}
 			}
 			if strings.HasPrefix(c.told, "mutate serviceaccounts") {
-				a := v.Changed(out, controllers.ServiceAccounts, "default", "a").(*corev1.ServiceAccount)
+				a := v.Changed(out, reconcile.ServiceAccounts, "default", "a").(*corev1.ServiceAccount)
 				if len(a.Secrets) != 1 || a.Secrets[0].Name != "kept" {
 					t.Errorf("the account keeps %v", a.Secrets)
 				}
 			}
 		})
 	}
-	if out := controllers.ServiceAccountToken(nil).Step(controllertest.NewView(t, account("a"), tokenSecret("a", "", nil)), []controllers.Key{key}); len(out.Writes) > 0 {
+	if out := auth.ServiceAccountToken(nil).Step(controllertest.NewView(t, account("a"), tokenSecret("a", "", nil)), []reconcile.Key{key}); len(out.Writes) > 0 {
 		t.Error("who cannot sign writes")
 	}
 }
@@ -103,23 +104,23 @@ func TestTokenSecrets(t *testing.T) {
 // TestTokenSecretsGoWithTheirAccount, also when one of the same name is there already.
 func TestTokenSecretsGoWithTheirAccount(t *testing.T) {
 	e := controllertest.New(t)
-	r := e.Runner(1, controllers.ServiceAccountToken(signToken))
+	r := e.Runner(1, auth.ServiceAccountToken(signToken))
 	there := func() types.UID {
 		fixture.Run(t, r)
-		if s := controllertest.Get[*corev1.Secret](e, controllers.Secrets, "default", "s"); s != nil {
+		if s := controllertest.Get[*corev1.Secret](e, reconcile.Secrets, "default", "s"); s != nil {
 			return types.UID(s.Annotations[corev1.ServiceAccountUIDKey])
 		}
 		return ""
 	}
 	for _, again := range []bool{false, true} {
-		uid := e.Create(controllers.ServiceAccounts, account("a")).(*corev1.ServiceAccount).UID
-		e.Create(controllers.Secrets, tokenSecret("a", "", nil))
+		uid := e.Create(reconcile.ServiceAccounts, account("a")).(*corev1.ServiceAccount).UID
+		e.Create(reconcile.Secrets, tokenSecret("a", "", nil))
 		if got := there(); got != uid {
 			t.Fatalf("filled for %q, want %q", got, uid)
 		}
-		e.Delete(controllers.ServiceAccounts, "default", "a", "")
+		e.Delete(reconcile.ServiceAccounts, "default", "a", "")
 		if again {
-			e.Create(controllers.ServiceAccounts, account("a"))
+			e.Create(reconcile.ServiceAccounts, account("a"))
 		}
 		if got := there(); got != "" {
 			t.Errorf("it stays, for %s", got)
@@ -171,12 +172,12 @@ func TestUnusedTokensRetire(t *testing.T) {
 					Spec: corev1.PodSpec{ImagePullSecrets: []corev1.LocalObjectReference{{Name: "s"}}}})
 			}
 			v := controllertest.NewView(t, have...)
-			out := controllers.LegacyTokenCleaner().Step(v, []controllers.Key{{}})
+			out := auth.LegacyTokenCleaner().Step(v, []reconcile.Key{{}})
 			if got := strings.Join(v.Told(out), ", "); got != c.told {
 				t.Fatalf("%q, want %q", got, c.told)
 			}
 			if strings.HasPrefix(c.told, "mutate") {
-				if got := v.Changed(out, controllers.Secrets, "default", "s").(*corev1.Secret).Labels[invalid]; got != "2026-01-02" {
+				if got := v.Changed(out, reconcile.Secrets, "default", "s").(*corev1.Secret).Labels[invalid]; got != "2026-01-02" {
 					t.Errorf("marked %q", got)
 				}
 			}

@@ -19,10 +19,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/autoscaler"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/internal/metrics/metricsclient"
 )
 
@@ -37,7 +37,7 @@ const (
 // scenario is an autoscaler, its Deployment and the metrics APIs.
 type scenario struct {
 	t          *testing.T
-	controller controllers.Controller
+	controller reconcile.Controller
 	now        time.Time
 	hpa        *autoscalingv2.HorizontalPodAutoscaler
 	size       int32
@@ -111,16 +111,16 @@ func (s *scenario) evaluate(values string) int32 {
 	}
 	v := controllertest.NewView(s.t, objects...)
 	v.Time = s.now
-	out := s.controller.Step(v, []controllers.Key{{Namespace: "default", Name: "h"}})
+	out := s.controller.Step(v, []reconcile.Key{{Namespace: "default", Name: "h"}})
 	for _, w := range out.Writes {
 		if w.Done != nil {
 			out.Writes = append(out.Writes, w.Done(d)...)
 		}
 	}
-	changed := v.Changed(out, controllers.HorizontalPodAutoscalers, "default", "h")
+	changed := v.Changed(out, reconcile.HorizontalPodAutoscalers, "default", "h")
 	s.hpa = changed.(*autoscalingv2.HorizontalPodAutoscaler)
 	s.now = s.now.Add(15 * time.Second)
-	s.size = *v.Changed(out, controllers.Deployments, "default", "rs").(*appsv1.Deployment).Spec.Replicas
+	s.size = *v.Changed(out, reconcile.Deployments, "default", "rs").(*appsv1.Deployment).Spec.Replicas
 	return s.size
 }
 

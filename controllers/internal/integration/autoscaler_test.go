@@ -12,9 +12,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/autoscaler"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestAnAutoscalerWithoutMetricsKeepsTheBounds(t *testing.T) {
@@ -42,12 +43,12 @@ func TestAnAutoscalerWithoutMetricsKeepsTheBounds(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
 			v := controllertest.NewView(t, h.DeepCopy(), fixture.Deployment("web", size))
-			out := controllers.Autoscaler().Step(v, []controllers.Key{{Namespace: "default", Name: "h"}})
+			out := autoscaler.New(autoscaler.Config{}).Step(v, []reconcile.Key{{Namespace: "default", Name: "h"}})
 			if got := v.Told(out); !slices.Equal(got, test.told) {
 				t.Errorf("got  %q\nwant %q", got, test.told)
 			}
 			active := ""
-			for _, c := range v.Changed(out, controllers.HorizontalPodAutoscalers, "default", "h").(*autoscalingv2.HorizontalPodAutoscaler).Status.Conditions {
+			for _, c := range v.Changed(out, reconcile.HorizontalPodAutoscalers, "default", "h").(*autoscalingv2.HorizontalPodAutoscaler).Status.Conditions {
 				if c.Type == autoscalingv2.ScalingActive {
 					active = c.Reason
 				}
@@ -55,7 +56,7 @@ func TestAnAutoscalerWithoutMetricsKeepsTheBounds(t *testing.T) {
 			if active != test.active {
 				t.Errorf("ScalingActive: %q, want %q", active, test.active)
 			}
-			if got := *v.Changed(out, controllers.Deployments, "default", "web").(*appsv1.Deployment).Spec.Replicas; got != test.scaled {
+			if got := *v.Changed(out, reconcile.Deployments, "default", "web").(*appsv1.Deployment).Spec.Replicas; got != test.scaled {
 				t.Errorf("size %d, want %d", got, test.scaled)
 			}
 		})
@@ -67,15 +68,15 @@ func TestAnAutoscalerScalesThroughTheScaleSubresource(t *testing.T) {
 	r := e.Runner(1, fixture.Controllers(1)...)
 	fixture.Run(t, r)
 	least := int32(3)
-	e.Create(controllers.Deployments, fixture.Deployment("web", 2))
-	e.Create(controllers.HorizontalPodAutoscalers, &autoscalingv2.HorizontalPodAutoscaler{
+	e.Create(reconcile.Deployments, fixture.Deployment("web", 2))
+	e.Create(reconcile.HorizontalPodAutoscalers, &autoscalingv2.HorizontalPodAutoscaler{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "h"},
 		Spec: autoscalingv2.HorizontalPodAutoscalerSpec{MinReplicas: &least, MaxReplicas: 5,
 			ScaleTargetRef: autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}}})
 	fixture.Run(t, r)
-	d := controllertest.Get[*appsv1.Deployment](e, controllers.Deployments, "default", "web")
-	h := controllertest.Get[*autoscalingv2.HorizontalPodAutoscaler](e, controllers.HorizontalPodAutoscalers, "default", "h")
+	d := controllertest.Get[*appsv1.Deployment](e, reconcile.Deployments, "default", "web")
+	h := controllertest.Get[*autoscalingv2.HorizontalPodAutoscaler](e, reconcile.HorizontalPodAutoscalers, "default", "h")
 	if d.Status.ReadyReplicas != 3 || h.Status.DesiredReplicas != 3 || h.Status.LastScaleTime == nil {
 		t.Errorf("%d pods ready, autoscaler %+v", d.Status.ReadyReplicas, h.Status)
 	}
@@ -93,17 +94,17 @@ func TestCauseOfAutoscaling(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := controllertest.New(t)
-			r := e.Runner(1, controllers.Autoscaler())
-			e.Create(controllers.Deployments, fixture.Deployment("web", c.size))
+			r := e.Runner(1, autoscaler.New(autoscaler.Config{}))
+			e.Create(reconcile.Deployments, fixture.Deployment("web", c.size))
 			fixture.Run(t, r)
 			target := autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}
-			e.Create(controllers.HorizontalPodAutoscalers, &autoscalingv2.HorizontalPodAutoscaler{
+			e.Create(reconcile.HorizontalPodAutoscalers, &autoscalingv2.HorizontalPodAutoscaler{
 				TypeMeta:   metav1.TypeMeta{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
 				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "h"},
 				Spec:       autoscalingv2.HorizontalPodAutoscalerSpec{MaxReplicas: 5, ScaleTargetRef: target},
 			})
 			if c.resized > 0 {
-				e.Mutate(controllers.Deployments, "default", "web", "", func(o runtime.Object) {
+				e.Mutate(reconcile.Deployments, "default", "web", "", func(o runtime.Object) {
 					o.(*appsv1.Deployment).Spec.Replicas = &c.resized
 				})
 			}
@@ -133,7 +134,7 @@ func TestTwoAutoscalersOfTheSamePodsComputeNothing(t *testing.T) {
 	v := controllertest.NewView(t, of("a"), of("b"), web, p)
 	why := "pods by selector " + metav1.FormatLabelSelector(web.Spec.Selector) + " are controlled by more than one HPA (e.g. [default/a default/b])"
 	want := []string{"event Warning AmbiguousSelector: " + why, "event Warning FailedComputeMetricsReplicas: " + why, "mutate horizontalpodautoscalers/status a"}
-	if got := v.Told(controllers.Autoscaler().Step(v, []controllers.Key{{Namespace: "default", Name: "a"}})); !slices.Equal(got, want) {
+	if got := v.Told(autoscaler.New(autoscaler.Config{}).Step(v, []reconcile.Key{{Namespace: "default", Name: "a"}})); !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
 }
@@ -141,20 +142,20 @@ func TestTwoAutoscalersOfTheSamePodsComputeNothing(t *testing.T) {
 // Each has its own key, so that one whose target is slow or refuses does not hold up the others; and all are due at once.
 func TestAutoscalersDoNotWaitForEachOther(t *testing.T) {
 	var objs []runtime.Object
-	var keys []controllers.Key
+	var keys []reconcile.Key
 	for _, name := range []string{"a", "b"} {
 		objs = append(objs, fixture.Deployment(name, 9), &autoscalingv2.HorizontalPodAutoscaler{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
 			Spec: autoscalingv2.HorizontalPodAutoscalerSpec{MaxReplicas: 5,
 				ScaleTargetRef: autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: name}}})
-		keys = append(keys, controllers.Key{Namespace: "default", Name: name})
+		keys = append(keys, reconcile.Key{Namespace: "default", Name: name})
 	}
 	v := controllertest.NewView(t, objs...)
-	out := controllers.Autoscaler().Step(v, keys)
+	out := autoscaler.New(autoscaler.Config{}).Step(v, keys)
 	if len(out.Writes) != 2 || out.Writes[0].Key != keys[0] || out.Writes[1].Key != keys[1] {
 		t.Errorf("writes %q", v.Told(out))
 	}
 	v.Time = v.Time.Add(3 * time.Second)
-	later := controllers.Autoscaler().Step(v, keys[1:])
+	later := autoscaler.New(autoscaler.Config{}).Step(v, keys[1:])
 	if at := out.Again[keys[0]]; !at.Equal(later.Again[keys[1]]) || at.Sub(controllertest.Now) > 15*time.Second {
 		t.Errorf("called again at %v and %v", out.Again, later.Again)
 	}

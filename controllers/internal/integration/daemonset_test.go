@@ -12,9 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/daemonset"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func daemonSet(image string, change ...func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
@@ -54,7 +55,7 @@ func TestDaemonSetSteps(t *testing.T) {
 	// The hash is that of the template, as a Deployment's is.
 	hash := func(d *appsv1.DaemonSet) string {
 		v := controllertest.NewView(t, d)
-		out := controllers.DaemonSet().Step(v, []controllers.Key{controllers.NameKey(d)})
+		out := daemonset.New().Step(v, []reconcile.Key{reconcile.NameKey(d)})
 		return out.Writes[0].Name[len("agent-"):]
 	}
 	on := func(d *appsv1.DaemonSet, name, node, hash string, change ...func(*corev1.Pod)) *corev1.Pod {
@@ -95,7 +96,7 @@ func TestDaemonSetSteps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := controllertest.NewView(t, test.objs...)
-			out := controllers.DaemonSet().Step(v, []controllers.Key{{Namespace: "default", Name: "agent"}})
+			out := daemonset.New().Step(v, []reconcile.Key{{Namespace: "default", Name: "agent"}})
 			var told []string
 			for _, l := range v.Told(out) {
 				if l != "create controllerrevisions agent-"+now && l != "create controllerrevisions agent-"+hash(picky) && l != "mutate daemonsets/status agent" {
@@ -105,7 +106,7 @@ func TestDaemonSetSteps(t *testing.T) {
 			if !slices.Equal(told, test.want) {
 				t.Errorf("got  %q\nwant %q", told, test.want)
 			}
-			s := v.Changed(out, controllers.DaemonSets, "default", "agent").(*appsv1.DaemonSet).Status
+			s := v.Changed(out, reconcile.DaemonSets, "default", "agent").(*appsv1.DaemonSet).Status
 			if got := fmt.Sprint(s.DesiredNumberScheduled, s.CurrentNumberScheduled, s.NumberMisscheduled, s.NumberReady, s.UpdatedNumberScheduled); got != test.status {
 				t.Errorf("status %s, want %s", got, test.status)
 			}
@@ -117,24 +118,24 @@ func TestADaemonSetRunsOnEveryNodeAndRollsOut(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, fixture.Controllers(3)...)
 	fixture.Run(t, r)
-	e.Create(controllers.DaemonSets, daemonSet("agent:1"))
+	e.Create(reconcile.DaemonSets, daemonSet("agent:1"))
 	fixture.Run(t, r)
-	e.Mutate(controllers.DaemonSets, "default", "agent", "", func(obj runtime.Object) {
+	e.Mutate(reconcile.DaemonSets, "default", "agent", "", func(obj runtime.Object) {
 		obj.(*appsv1.DaemonSet).Spec.Template.Spec.Containers[0].Image = "agent:2"
 	})
 	fixture.Run(t, r)
 	nodes := map[string]string{}
-	for _, p := range controllertest.List[*corev1.Pod](e, controllers.Pods, "default") {
+	for _, p := range controllertest.List[*corev1.Pod](e, reconcile.Pods, "default") {
 		nodes[p.Spec.NodeName] += p.Spec.Containers[0].Image
 	}
 	if want := "map[node-1:agent:2 node-2:agent:2 node-3:agent:2]"; fmt.Sprint(nodes) != want {
 		t.Errorf("pods on %v, want %s", nodes, want)
 	}
-	s := controllertest.Get[*appsv1.DaemonSet](e, controllers.DaemonSets, "default", "agent").Status
+	s := controllertest.Get[*appsv1.DaemonSet](e, reconcile.DaemonSets, "default", "agent").Status
 	if s.DesiredNumberScheduled != 3 || s.NumberAvailable != 3 || s.UpdatedNumberScheduled != 3 || s.NumberUnavailable != 0 || s.ObservedGeneration != 2 {
 		t.Errorf("status %+v", s)
 	}
-	if n := len(controllertest.List[*appsv1.ControllerRevision](e, controllers.ControllerRevisions, "default")); n != 2 {
+	if n := len(controllertest.List[*appsv1.ControllerRevision](e, reconcile.ControllerRevisions, "default")); n != 2 {
 		t.Errorf("%d revisions, want 2", n)
 	}
 }

@@ -11,9 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/deployment"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // stored is a Deployment as it stands in the store.
@@ -107,7 +108,7 @@ func TestDeploymentSteps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := controllertest.NewView(t, test.objs...)
-			out := controllers.Deployment().Step(v, []controllers.Key{fixture.WebKey})
+			out := deployment.New().Step(v, []reconcile.Key{fixture.WebKey})
 			if diff := cmp.Diff(test.want, v.Told(out)); diff != "" {
 				t.Errorf("writes (-want +got):\n%s", diff)
 			}
@@ -126,8 +127,8 @@ func TestDeploymentTimesOut(t *testing.T) {
 	rs.Status.ReadyReplicas, rs.Status.AvailableReplicas = 0, 0
 	v := controllertest.NewView(t, d, rs)
 	reason := func() (string, time.Time) {
-		out := controllers.Deployment().Step(v, []controllers.Key{fixture.WebKey})
-		for _, c := range v.Changed(out, controllers.Deployments, "default", "web").(*appsv1.Deployment).Status.Conditions {
+		out := deployment.New().Step(v, []reconcile.Key{fixture.WebKey})
+		for _, c := range v.Changed(out, reconcile.Deployments, "default", "web").(*appsv1.Deployment).Status.Conditions {
 			if c.Type == appsv1.DeploymentProgressing {
 				return c.Reason, out.Again[fixture.WebKey]
 			}

@@ -13,9 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/disruption"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestBudgetsCountWhatMayGo(t *testing.T) {
@@ -64,8 +65,8 @@ func TestBudgetsCountWhatMayGo(t *testing.T) {
 				Status: policyv1.PodDisruptionBudgetStatus{DisruptedPods: c.disrupted}}
 			b.Spec.Selector = &metav1.LabelSelector{MatchLabels: map[string]string{"app": "rs"}}
 			v := controllertest.NewView(t, append([]runtime.Object{b}, c.objs...)...)
-			out := controllers.Disruption().Step(v, []controllers.Key{{Namespace: "default", Name: "b"}})
-			s := v.Changed(out, controllers.PodDisruptionBudgets, "default", "b").(*policyv1.PodDisruptionBudget).Status
+			out := disruption.New().Step(v, []reconcile.Key{{Namespace: "default", Name: "b"}})
+			s := v.Changed(out, reconcile.PodDisruptionBudgets, "default", "b").(*policyv1.PodDisruptionBudget).Status
 			var held []string
 			for p := range s.DisruptedPods {
 				if s.Conditions[0].Reason != policyv1.SyncFailedReason {
@@ -93,9 +94,9 @@ func TestADisruptionThatNeverCameIsTakenBack(t *testing.T) {
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(controllertest.Now.Add(-ago))}}
 		})
 		v := controllertest.NewView(t, p)
-		keys := controllers.Disruption().Keys[controllers.Pods](v, controllers.Object{Resource: controllers.Pods, Now: p})
-		out := controllers.Disruption().Step(v, keys)
-		if got := v.Changed(out, controllers.Pods, "default", "a").(*corev1.Pod).Status.Conditions[0].Status; len(keys) != 1 || got != want {
+		keys := disruption.New().Keys[reconcile.Pods](v, reconcile.Object{Resource: reconcile.Pods, Now: p})
+		out := disruption.New().Step(v, keys)
+		if got := v.Changed(out, reconcile.Pods, "default", "a").(*corev1.Pod).Status.Conditions[0].Status; len(keys) != 1 || got != want {
 			t.Errorf("after %v: %s, want %s (keys %v)", ago, got, want, keys)
 		}
 	}

@@ -9,9 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/garbagecollector"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // TestCascades deletes a Deployment in the three ways, on a real store.
@@ -24,18 +25,18 @@ func TestCascades(t *testing.T) {
 		t.Run(policy, func(t *testing.T) {
 			e := controllertest.New(t)
 			r := e.Runner(1, fixture.Controllers(1)...)
-			e.Create(controllers.Deployments, fixture.Deployment("web", 2))
+			e.Create(reconcile.Deployments, fixture.Deployment("web", 2))
 			fixture.Run(t, r)
-			e.Delete(controllers.Deployments, "default", "web", policy)
+			e.Delete(reconcile.Deployments, "default", "web", policy)
 			fixture.Run(t, r)
-			sets := controllertest.List[*appsv1.ReplicaSet](e, controllers.ReplicaSets, "default")
+			sets := controllertest.List[*appsv1.ReplicaSet](e, reconcile.ReplicaSets, "default")
 			owned := 0
 			for _, rs := range sets {
 				owned += len(rs.OwnerReferences)
 			}
 			got := struct{ deployments, sets, pods, ownedSets int }{
-				len(controllertest.List[*appsv1.Deployment](e, controllers.Deployments, "default")), len(sets),
-				len(controllertest.List[*corev1.Pod](e, controllers.Pods, "default")), owned,
+				len(controllertest.List[*appsv1.Deployment](e, reconcile.Deployments, "default")), len(sets),
+				len(controllertest.List[*corev1.Pod](e, reconcile.Pods, "default")), owned,
 			}
 			if got != want {
 				t.Errorf("left: %+v, want %+v", got, want)
@@ -56,24 +57,24 @@ func TestCirclesOfOwnersGo(t *testing.T) {
 		{map[string]string{"a": "a"}, []string{"a"}},
 	} {
 		e := controllertest.New(t)
-		r := e.Runner(1, controllers.GarbageCollector())
+		r := e.Runner(1, garbagecollector.New())
 		uids := map[string]types.UID{}
 		for name := range c.owners {
-			uids[name] = e.Create(controllers.ConfigMaps, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}).(*corev1.ConfigMap).UID
+			uids[name] = e.Create(reconcile.ConfigMaps, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}).(*corev1.ConfigMap).UID
 		}
 		for name, owner := range c.owners {
 			blocks := true
-			e.Mutate(controllers.ConfigMaps, "default", name, "", func(obj runtime.Object) {
+			e.Mutate(reconcile.ConfigMaps, "default", name, "", func(obj runtime.Object) {
 				obj.(*corev1.ConfigMap).OwnerReferences = []metav1.OwnerReference{
 					{APIVersion: "v1", Kind: "ConfigMap", Name: owner, UID: uids[owner], BlockOwnerDeletion: &blocks}}
 			})
 		}
 		fixture.Run(t, r)
 		for _, name := range c.doomed {
-			e.Delete(controllers.ConfigMaps, "default", name, "Foreground")
+			e.Delete(reconcile.ConfigMaps, "default", name, "Foreground")
 		}
 		fixture.Run(t, r)
-		for _, left := range controllertest.List[*corev1.ConfigMap](e, controllers.ConfigMaps, "default") {
+		for _, left := range controllertest.List[*corev1.ConfigMap](e, reconcile.ConfigMaps, "default") {
 			t.Errorf("%v: %s is left, with finalizers %v", c, left.Name, left.Finalizers)
 		}
 	}

@@ -7,10 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
 	"kuberow/controllers/internal/garbagecollector"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestOwnerWithoutCRD(t *testing.T) {
@@ -18,13 +18,13 @@ func TestOwnerWithoutCRD(t *testing.T) {
 	child.OwnerReferences = []metav1.OwnerReference{{APIVersion: "example.com/v1", Kind: "Ray", Name: "r", UID: "r"}}
 	v := controllertest.NewView(t, child)
 	c := garbagecollector.New()
-	key := controllers.Key{Resource: controllers.ConfigMaps, Namespace: child.Namespace, Name: child.Name}
+	key := reconcile.Key{Resource: reconcile.ConfigMaps, Namespace: child.Namespace, Name: child.Name}
 
-	out := c.Step(v, []controllers.Key{key})
+	out := c.Step(v, []reconcile.Key{key})
 	if len(out.Writes) > 0 || !out.Again[key].After(v.Now()) {
 		t.Errorf("unknown owner: got writes %q and retries %v, want only a retry", v.Told(out), out.Again)
 	}
-	got := v.Told(c.Step(v, []controllers.Key{key, {UID: "r"}}))
+	got := v.Told(c.Step(v, []reconcile.Key{key, {UID: "r"}}))
 	if want := []string{"delete configmaps child Background"}; !slices.Equal(got, want) {
 		t.Errorf("deleted owner: got %q, want %q", got, want)
 	}
@@ -33,18 +33,18 @@ func TestOwnerWithoutCRD(t *testing.T) {
 func TestKindRemovedBeforeDeletionIsRead(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, garbagecollector.New())
-	owner := e.Create(controllers.Deployments, fixture.Deployment("web", 0)).(metav1.Object)
+	owner := e.Create(reconcile.Deployments, fixture.Deployment("web", 0)).(metav1.Object)
 	child := fixture.ConfigMap("child")
 	child.OwnerReferences = []metav1.OwnerReference{
 		{APIVersion: "apps/v1", Kind: "Deployment", Name: "web", UID: owner.GetUID()},
 	}
-	e.Create(controllers.ConfigMaps, child)
+	e.Create(reconcile.ConfigMaps, child)
 	fixture.Run(t, r)
 
-	e.Delete(controllers.Deployments, "default", "web", "Background")
-	e.Registry.Remove(controllers.Deployments)
+	e.Delete(reconcile.Deployments, "default", "web", "Background")
+	e.Registry.Remove(reconcile.Deployments)
 	fixture.Run(t, r)
-	if left := controllertest.List[*corev1.ConfigMap](e, controllers.ConfigMaps, "default"); len(left) > 0 {
+	if left := controllertest.List[*corev1.ConfigMap](e, reconcile.ConfigMaps, "default"); len(left) > 0 {
 		t.Errorf("%s outlived its owner", left[0].Name)
 	}
 }

@@ -10,9 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/job"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestCronJobStartsWhatIsDue(t *testing.T) {
@@ -20,15 +21,15 @@ func TestCronJobStartsWhatIsDue(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "tick", UID: "tick-uid", CreationTimestamp: metav1.NewTime(controllertest.Now)},
 		Spec:       batchv1.CronJobSpec{Schedule: "*/5 * * * *", ConcurrencyPolicy: batchv1.ForbidConcurrent},
 	}
-	key := controllers.Key{Namespace: "default", Name: "tick"}
+	key := reconcile.Key{Namespace: "default", Name: "tick"}
 	v := controllertest.NewView(t, cj)
-	out := controllers.CronJob().Step(v, []controllers.Key{key})
+	out := job.CronJob().Step(v, []reconcile.Key{key})
 	next := time.Date(2026, 1, 2, 3, 5, 0, 0, time.UTC)
 	if len(out.Writes) != 0 || !out.Again[key].Equal(next) {
 		t.Fatalf("before its time: writes %q, again at %v", v.Told(out), out.Again[key])
 	}
 	v.Time = next
-	told := v.Told(controllers.CronJob().Step(v, []controllers.Key{key}))
+	told := v.Told(job.CronJob().Step(v, []reconcile.Key{key}))
 	if len(told) != 3 || told[0] != fmt.Sprintf("create jobs tick-%d", next.Unix()/60) || told[2] != "  mutate cronjobs/status tick" {
 		t.Errorf("at its time: got %q", told)
 	}
@@ -37,7 +38,7 @@ func TestCronJobStartsWhatIsDue(t *testing.T) {
 	v = controllertest.NewView(t, running, &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "tick-1", UID: "tick-1-uid",
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(cj, batchv1.SchemeGroupVersion.WithKind("CronJob"))}}})
 	v.Time = next
-	told = v.Told(controllers.CronJob().Step(v, []controllers.Key{key}))
+	told = v.Told(job.CronJob().Step(v, []reconcile.Key{key}))
 	if len(told) != 1 || told[0] != "event Normal JobAlreadyActive: Not starting job because prior execution is running and concurrency policy is Forbid" {
 		t.Errorf("while one runs: got %q", told)
 	}
@@ -74,10 +75,10 @@ func TestCronJobTimes(t *testing.T) {
 		if c.deadline > 0 {
 			cj.Spec.StartingDeadlineSeconds = &c.deadline
 		}
-		key := controllers.Key{Namespace: "default", Name: "c"}
+		key := reconcile.Key{Namespace: "default", Name: "c"}
 		v := controllertest.NewView(t, cj)
 		v.Time = at(now)
-		out := controllers.CronJob().Step(v, []controllers.Key{key})
+		out := job.CronJob().Step(v, []reconcile.Key{key})
 		var job, next, told string
 		for _, w := range out.Writes {
 			if j, ok := w.Object.(*batchv1.Job); ok {
@@ -99,17 +100,17 @@ func TestCronJobTimes(t *testing.T) {
 func TestACronJobFindsItsJobAgain(t *testing.T) {
 	cj := &batchv1.CronJob{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "tick", CreationTimestamp: metav1.NewTime(controllertest.Now)},
 		Spec: batchv1.CronJobSpec{Schedule: "*/5 * * * *", ConcurrencyPolicy: batchv1.ForbidConcurrent}}
-	key := controllers.Key{Namespace: "default", Name: "tick"}
+	key := reconcile.Key{Namespace: "default", Name: "tick"}
 	v := controllertest.NewView(t, cj)
 	v.Time = controllertest.Now.Add(time.Minute)
-	v.Apply(controllers.CronJob().Step(v, []controllers.Key{key}), 1)
-	out := controllers.CronJob().Step(v, []controllers.Key{key})
+	v.Apply(job.CronJob().Step(v, []reconcile.Key{key}), 1)
+	out := job.CronJob().Step(v, []reconcile.Key{key})
 	v.Apply(out, len(out.Writes))
-	s := v.Get(controllers.CronJobs, "default", "tick").(*batchv1.CronJob).Status
-	if jobs := v.List(controllers.Jobs, "default", nil); len(jobs) != 1 || len(s.Active) != 1 || s.LastScheduleTime == nil {
+	s := v.Get(reconcile.CronJobs, "default", "tick").(*batchv1.CronJob).Status
+	if jobs := v.List(reconcile.Jobs, "default", nil); len(jobs) != 1 || len(s.Active) != 1 || s.LastScheduleTime == nil {
 		t.Errorf("%d jobs, status %+v", len(jobs), s)
 	}
-	if told := v.Told(controllers.CronJob().Step(v, []controllers.Key{key})); len(told) != 0 {
+	if told := v.Told(job.CronJob().Step(v, []reconcile.Key{key})); len(told) != 0 {
 		t.Errorf("then: %q", told)
 	}
 }
@@ -125,13 +126,13 @@ func TestAJobInACronJobsNameIsToldAndCounted(t *testing.T) {
 	done.Name, done.UID, done.Status.CompletionTime = "done", "done-uid", &end
 	done.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
 	v := controllertest.NewView(t, cj, byHand, done)
-	out := controllers.CronJob().Step(v, []controllers.Key{{Namespace: "default", Name: "tick"}})
+	out := job.CronJob().Step(v, []reconcile.Key{{Namespace: "default", Name: "tick"}})
 	want := []string{"event Warning UnexpectedJob: Saw a job that the controller did not create or forgot: by-hand",
 		"event Normal MissingJob: Active job went missing: lost", "mutate cronjobs/status tick"}
 	if told := v.Told(out); !slices.Equal(told, want) {
 		t.Errorf("got %q, want %q", told, want)
 	}
-	s := v.Changed(out, controllers.CronJobs, "default", "tick").(*batchv1.CronJob).Status
+	s := v.Changed(out, reconcile.CronJobs, "default", "tick").(*batchv1.CronJob).Status
 	if len(s.Active) != 0 || !s.LastSuccessfulTime.Equal(&end) {
 		t.Errorf("status: %+v", s)
 	}

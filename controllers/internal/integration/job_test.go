@@ -12,9 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/job"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestJobsComplete(t *testing.T) {
@@ -22,11 +23,11 @@ func TestJobsComplete(t *testing.T) {
 	r := e.Runner(1, fixture.Controllers(1)...)
 	fixture.Run(t, r)
 	indexed := batchv1.IndexedCompletion
-	e.Create(controllers.Jobs, fixture.Job("plain", 4, 2))
-	e.Create(controllers.Jobs, fixture.Job("indexed", 3, 3, func(j *batchv1.Job) { j.Spec.CompletionMode = &indexed }))
+	e.Create(reconcile.Jobs, fixture.Job("plain", 4, 2))
+	e.Create(reconcile.Jobs, fixture.Job("indexed", 3, 3, func(j *batchv1.Job) { j.Spec.CompletionMode = &indexed }))
 	fixture.Run(t, r)
 	for name, want := range map[string]string{"plain": "4 []", "indexed": "3 [0-2]"} {
-		j := controllertest.Get[*batchv1.Job](e, controllers.Jobs, "default", name)
+		j := controllertest.Get[*batchv1.Job](e, reconcile.Jobs, "default", name)
 		var types []batchv1.JobConditionType
 		for _, c := range j.Status.Conditions {
 			types = append(types, c.Type)
@@ -36,7 +37,7 @@ func TestJobsComplete(t *testing.T) {
 			t.Errorf("%s: got %s, want %s; status %+v", name, got, want, j.Status)
 		}
 	}
-	for _, p := range controllertest.List[*corev1.Pod](e, controllers.Pods, "default") {
+	for _, p := range controllertest.List[*corev1.Pod](e, reconcile.Pods, "default") {
 		if len(p.Finalizers) != 0 {
 			t.Errorf("%s still has finalizers %v", p.Name, p.Finalizers)
 		}
@@ -49,19 +50,19 @@ func TestAJobCanBeStopped(t *testing.T) {
 	r := e.Runner(1, fixture.Controllers(1)...)
 	fixture.Run(t, r)
 	for _, name := range []string{"deadline", "suspend", "shrink"} {
-		e.Create(controllers.Jobs, fixture.Job(name, 3, 3, func(j *batchv1.Job) { j.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyOnFailure }))
+		e.Create(reconcile.Jobs, fixture.Job(name, 3, 3, func(j *batchv1.Job) { j.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyOnFailure }))
 	}
 	fixture.Run(t, r)
 	look := func(name string) string {
 		t.Helper()
-		s := controllertest.Get[*batchv1.Job](e, controllers.Jobs, "default", name).Status
+		s := controllertest.Get[*batchv1.Job](e, reconcile.Jobs, "default", name).Status
 		text := fmt.Sprintf("active %d ready %d terminating %d failed %d started %t",
 			s.Active, *s.Ready, *s.Terminating, s.Failed, s.StartTime != nil)
 		for _, c := range s.Conditions {
 			text += fmt.Sprintf(" %s=%s(%s)", c.Type, c.Status, c.Reason)
 		}
 		pods := 0
-		for _, p := range controllertest.List[*corev1.Pod](e, controllers.Pods, "default") {
+		for _, p := range controllertest.List[*corev1.Pod](e, reconcile.Pods, "default") {
 			if p.Labels[batchv1.JobNameLabel] == name {
 				pods++
 			}
@@ -70,7 +71,7 @@ func TestAJobCanBeStopped(t *testing.T) {
 	}
 	change := func(name string, f func(*batchv1.JobSpec)) {
 		t.Helper()
-		e.Mutate(controllers.Jobs, "default", name, "", func(obj runtime.Object) { f(&obj.(*batchv1.Job).Spec) })
+		e.Mutate(reconcile.Jobs, "default", name, "", func(obj runtime.Object) { f(&obj.(*batchv1.Job).Spec) })
 		fixture.Run(t, r)
 	}
 	check := func(name, want string) {
@@ -114,7 +115,7 @@ func storedJob(completions, parallelism int32, change ...func(*batchv1.Job)) *ba
 	return j
 }
 
-var jobKey = controllers.Key{Namespace: "default", Name: "j"}
+var jobKey = reconcile.Key{Namespace: "default", Name: "j"}
 
 // In a foreground deletion, the garbage collector can reach a pod before the Job controller does.
 func TestDeletedJobDoesNotFailForItsPods(t *testing.T) {
@@ -125,9 +126,9 @@ func TestDeletedJobDoesNotFailForItsPods(t *testing.T) {
 		j.Spec.BackoffLimit = ptr.To[int32](0)
 	})
 	v := controllertest.NewView(t, j, owned(j, "a", corev1.PodRunning, func(p *corev1.Pod) { p.DeletionTimestamp = now }))
-	out := controllers.Job().Step(v, []controllers.Key{jobKey})
+	out := job.New().Step(v, []reconcile.Key{jobKey})
 	v.Apply(out, len(out.Writes))
-	if s := v.Get(controllers.Jobs, "default", "j").(*batchv1.Job).Status; s.Failed != 0 || len(s.Conditions) != 0 {
+	if s := v.Get(reconcile.Jobs, "default", "j").(*batchv1.Job).Status; s.Failed != 0 || len(s.Conditions) != 0 {
 		t.Errorf("the status is %+v", s)
 	}
 }
@@ -142,8 +143,8 @@ func TestAKilledStepLosesNoPod(t *testing.T) {
 		return controllertest.NewView(t, j, owned(j, "a", corev1.PodSucceeded), owned(j, "b", corev1.PodSucceeded, deleted),
 			owned(j, "c", corev1.PodRunning, deleted), owned(j, "d", corev1.PodRunning))
 	}
-	step := func(v *controllertest.View) controllers.Outcome {
-		return controllers.Job().Step(v, []controllers.Key{jobKey})
+	step := func(v *controllertest.View) reconcile.Outcome {
+		return job.New().Step(v, []reconcile.Key{jobKey})
 	}
 	writes := len(step(start()).Writes)
 	if writes < 6 { // the status, three finalizers, a pod, the status
@@ -156,7 +157,7 @@ func TestAKilledStepLosesNoPod(t *testing.T) {
 			out := step(v)
 			v.Apply(out, len(out.Writes))
 		}
-		s := v.Get(controllers.Jobs, "default", "j").(*batchv1.Job).Status
+		s := v.Get(reconcile.Jobs, "default", "j").(*batchv1.Job).Status
 		left := len(s.UncountedTerminatedPods.Succeeded) + len(s.UncountedTerminatedPods.Failed)
 		if s.Succeeded != 3 || s.Failed != 1 || s.Active != 2 || left != 0 {
 			t.Errorf("killed after %d writes: %+v", n, s)
@@ -171,19 +172,19 @@ func TestAFailingJobWaitsThenGivesUp(t *testing.T) {
 			Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, FinishedAt: metav1.NewTime(controllertest.Now)}}}}
 	}
 	v := controllertest.NewView(t, j, owned(j, "a", corev1.PodFailed, ended))
-	out := controllers.Job().Step(v, []controllers.Key{jobKey})
+	out := job.New().Step(v, []reconcile.Key{jobKey})
 	if at := out.Again[jobKey]; !at.Equal(controllertest.Now.Add(10 * time.Second)) {
 		t.Errorf("after one failure: called again at %v, want ten seconds later", at)
 	}
 	v = controllertest.NewView(t, j, owned(j, "a", corev1.PodFailed, ended), owned(j, "b", corev1.PodFailed, ended))
-	out = controllers.Job().Step(v, []controllers.Key{jobKey})
+	out = job.New().Step(v, []reconcile.Key{jobKey})
 	want := []string{"mutate jobs/status j", "mutate pods a", "mutate pods b", "mutate jobs/status j",
 		"event Warning BackoffLimitExceeded: Job has reached the specified backoff limit"}
 	if told := v.Told(out); !slices.Equal(told, want) {
 		t.Errorf("after two: got %q, want %q", told, want)
 	}
 	v.Apply(out, 1)
-	first := v.Get(controllers.Jobs, "default", "j").(*batchv1.Job).Status
+	first := v.Get(reconcile.Jobs, "default", "j").(*batchv1.Job).Status
 	if len(first.UncountedTerminatedPods.Failed) != 2 || len(first.Conditions) != 1 || first.Conditions[0].Type != batchv1.JobFailureTarget {
 		t.Errorf("before the pods are let go: %+v", first)
 	}
@@ -203,14 +204,14 @@ func TestSurplusPodsOfAJob(t *testing.T) {
 	}
 	v := controllertest.NewView(t, j, owned(j, "a", corev1.PodRunning, at("0", "True")), owned(j, "b", corev1.PodRunning, at("0", "False")),
 		owned(j, "c", corev1.PodRunning, at("3", "True")))
-	out := controllers.Job().Step(v, []controllers.Key{jobKey})
+	out := job.New().Step(v, []reconcile.Key{jobKey})
 	want := []string{"mutate pods b", "mutate pods c", "delete pods b", "  event Normal SuccessfulDelete: Deleted pod: b",
 		"delete pods c", "  event Normal SuccessfulDelete: Deleted pod: c", "mutate jobs/status j"}
 	if told := v.Told(out); !slices.Equal(told, want) {
 		t.Errorf("got %q, want %q", told, want)
 	}
 	v.Apply(out, len(out.Writes))
-	out = controllers.Job().Step(v, []controllers.Key{jobKey})
+	out = job.New().Step(v, []reconcile.Key{jobKey})
 	var names []string
 	for _, w := range out.Writes {
 		if p, ok := w.Object.(*corev1.Pod); ok {
@@ -228,9 +229,9 @@ func TestAJobClaimsPods(t *testing.T) {
 	stray := owned(j, "stray", corev1.PodRunning, func(p *corev1.Pod) { p.OwnerReferences, p.Finalizers = nil, nil })
 	other := owned(j, "other", corev1.PodRunning, func(p *corev1.Pod) { p.Labels = nil })
 	v := controllertest.NewView(t, j, stray, other)
-	v.Apply(controllers.Job().Step(v, []controllers.Key{jobKey}), 2)
+	v.Apply(job.New().Step(v, []reconcile.Key{jobKey}), 2)
 	for name, want := range map[string]int{"stray": 1, "other": 0} {
-		p := v.Get(controllers.Pods, "default", name).(*corev1.Pod)
+		p := v.Get(reconcile.Pods, "default", name).(*corev1.Pod)
 		if len(p.OwnerReferences) != want || len(p.Finalizers) != want {
 			t.Errorf("%s: owners %v, finalizers %v, want %d of each", name, p.OwnerReferences, p.Finalizers, want)
 		}
@@ -244,14 +245,14 @@ func TestPodsOfALostJobAreLetGo(t *testing.T) {
 			e := controllertest.New(t)
 			r := e.Runner(1, fixture.Controllers(1)...)
 			own := map[string]string{"mine": "yes"}
-			e.Create(controllers.Jobs, fixture.Job("j", 1, 1, func(j *batchv1.Job) {
+			e.Create(reconcile.Jobs, fixture.Job("j", 1, 1, func(j *batchv1.Job) {
 				j.Spec.ManualSelector, j.Spec.Selector = ptr.To(true), &metav1.LabelSelector{MatchLabels: own}
 				j.Spec.Template.Labels, j.Spec.Template.Spec.RestartPolicy = own, corev1.RestartPolicyOnFailure
 			}))
 			fixture.Run(t, r)
-			e.Delete(controllers.Jobs, "default", "j", policy)
+			e.Delete(reconcile.Jobs, "default", "j", policy)
 			fixture.Run(t, r)
-			pods := controllertest.List[*corev1.Pod](e, controllers.Pods, "default")
+			pods := controllertest.List[*corev1.Pod](e, reconcile.Pods, "default")
 			if policy != "Orphan" && len(pods) != 0 {
 				t.Errorf("%d pods are left", len(pods))
 			}
@@ -278,14 +279,14 @@ func TestAJobFailsByIndex(t *testing.T) {
 	}
 	v := controllertest.NewView(t, j, owned(j, "a", corev1.PodFailed, of("0", "0", time.Minute)),
 		owned(j, "b", corev1.PodFailed, of("1", "1", 0)), owned(j, "c", corev1.PodSucceeded, of("2", "0", 0)))
-	out := controllers.Job().Step(v, []controllers.Key{jobKey})
+	out := job.New().Step(v, []reconcile.Key{jobKey})
 	v.Apply(out, len(out.Writes))
-	s := v.Get(controllers.Jobs, "default", "j").(*batchv1.Job).Status
+	s := v.Get(reconcile.Jobs, "default", "j").(*batchv1.Job).Status
 	if s.FailedIndexes == nil || *s.FailedIndexes != "1" || s.CompletedIndexes != "2" || s.Failed != 1 || s.Active != 1 {
 		t.Errorf("after the first step: %+v", s)
 	}
 	for name, want := range map[string]int{"a": 1, "b": 0, "c": 0} {
-		if p := v.Get(controllers.Pods, "default", name).(*corev1.Pod); len(p.Finalizers) != want {
+		if p := v.Get(reconcile.Pods, "default", name).(*corev1.Pod); len(p.Finalizers) != want {
 			t.Errorf("%s has the finalizers %v, want %d: it is held until its count is inherited", name, p.Finalizers, want)
 		}
 	}
@@ -301,10 +302,10 @@ func TestAJobFailsByIndex(t *testing.T) {
 	v = controllertest.NewView(t, j, owned(j, "a", corev1.PodFailed, of("0", "1", 0)),
 		owned(j, "b", corev1.PodFailed, of("1", "1", 0)), owned(j, "c", corev1.PodSucceeded, of("2", "0", 0)))
 	for range 3 {
-		out = controllers.Job().Step(v, []controllers.Key{jobKey})
+		out = job.New().Step(v, []reconcile.Key{jobKey})
 		v.Apply(out, len(out.Writes))
 	}
-	s = v.Get(controllers.Jobs, "default", "j").(*batchv1.Job).Status
+	s = v.Get(reconcile.Jobs, "default", "j").(*batchv1.Job).Status
 	if n := len(s.Conditions); n != 2 || s.Conditions[1].Type != batchv1.JobFailed || s.Conditions[1].Reason != batchv1.JobReasonFailedIndexes || *s.FailedIndexes != "0,1" {
 		t.Errorf("with nothing left to try: %+v", s)
 	}
@@ -331,10 +332,10 @@ func TestASuccessPolicy(t *testing.T) {
 			return func(p *corev1.Pod) { p.Annotations = map[string]string{batchv1.JobCompletionIndexAnnotation: index} }
 		}
 		v := controllertest.NewView(t, j, owned(j, "leader", corev1.PodSucceeded, at("0")), owned(j, "worker", corev1.PodRunning, at("1")))
-		out := controllers.Job().Step(v, []controllers.Key{jobKey})
+		out := job.New().Step(v, []reconcile.Key{jobKey})
 		stopped := slices.Contains(v.Told(out), "delete pods worker")
 		v.Apply(out, len(out.Writes))
-		s := v.Get(controllers.Jobs, "default", "j").(*batchv1.Job).Status
+		s := v.Get(reconcile.Jobs, "default", "j").(*batchv1.Job).Status
 		met := len(s.Conditions) > 0 && s.Conditions[0].Type == batchv1.JobSuccessCriteriaMet && s.Conditions[0].Message == "Matched rules at index 0"
 		if met != test.met || stopped != test.met || s.Succeeded != 1 || s.Failed != 0 {
 			t.Errorf("%v: met %t, worker stopped %t, want %t; %+v", test.rule, met, stopped, test.met, s)

@@ -10,9 +10,10 @@ import (
 
 	"kuberow/api/admission"
 	"kuberow/api/kinds"
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/namespace"
+	"kuberow/controllers/internal/reconcile"
 )
 
 type viewAt struct {
@@ -27,14 +28,14 @@ func TestRecountKeepsAChargeInFlight(t *testing.T) {
 	for _, order := range []string{"recount first", "object first", "object rejected"} {
 		t.Run(order, func(t *testing.T) {
 			e := controllertest.New(t)
-			e.Create(controllers.ResourceQuotas, &corev1.ResourceQuota{
+			e.Create(reconcile.ResourceQuotas, &corev1.ResourceQuota{
 				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "q"},
 				Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"configmaps": resource.MustParse("1")}},
 			})
-			fixture.Run(t, e.Runner(1, controllers.ResourceQuota()))
+			fixture.Run(t, e.Runner(1, namespace.ResourceQuota()))
 			create := func(name string) error {
 				_, err := e.REST.Client().Create(t.Context(), kinds.Write{
-					User: e.Admin, Resource: controllers.ConfigMaps, Namespace: "default", Object: fixture.ConfigMap(name),
+					User: e.Admin, Resource: reconcile.ConfigMaps, Namespace: "default", Object: fixture.ConfigMap(name),
 				})
 				return err
 			}
@@ -49,10 +50,10 @@ func TestRecountKeepsAChargeInFlight(t *testing.T) {
 				if a.Name != "first" {
 					return nil
 				}
-				q := controllertest.Get[*corev1.ResourceQuota](e, controllers.ResourceQuotas, "default", "q")
+				q := controllertest.Get[*corev1.ResourceQuota](e, reconcile.ResourceQuotas, "default", "q")
 				view := viewAt{controllertest.NewView(t, q.DeepCopy()), e.Store.Revision()}
-				keys := []controllers.Key{{Namespace: "default", Name: "q"}}
-				recount = controllers.ResourceQuota().Step(view, keys).Writes[0].Write
+				keys := []reconcile.Key{{Namespace: "default", Name: "q"}}
+				recount = namespace.ResourceQuota().Step(view, keys).Writes[0].Write
 				switch order {
 				case "recount first":
 					submit()

@@ -9,16 +9,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/namespace"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestQuotasCountWhatIsThere(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, fixture.Controllers(1)...)
 	fixture.Run(t, r)
-	e.Create(controllers.ResourceQuotas, &corev1.ResourceQuota{
+	e.Create(reconcile.ResourceQuotas, &corev1.ResourceQuota{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "q"},
 		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
 			corev1.ResourceConfigMaps: resource.MustParse("5"), corev1.ResourcePods: resource.MustParse("2")}},
@@ -26,19 +27,19 @@ func TestQuotasCountWhatIsThere(t *testing.T) {
 	fixture.Run(t, r)
 	used := func(name corev1.ResourceName, want int64) {
 		t.Helper()
-		q := controllertest.Get[*corev1.ResourceQuota](e, controllers.ResourceQuotas, "default", "q").Status.Used[name]
+		q := controllertest.Get[*corev1.ResourceQuota](e, reconcile.ResourceQuotas, "default", "q").Status.Used[name]
 		if q.Value() != want {
 			t.Errorf("used %s: %s, want %d", name, q.String(), want)
 		}
 	}
 	used(corev1.ResourceConfigMaps, 1) // the cluster's CA
-	e.Create(controllers.ConfigMaps, fixture.ConfigMap("a"))
+	e.Create(reconcile.ConfigMaps, fixture.ConfigMap("a"))
 	fixture.Run(t, r)
 	used(corev1.ResourceConfigMaps, 2)
-	e.Delete(controllers.ConfigMaps, "default", "a", "")
+	e.Delete(reconcile.ConfigMaps, "default", "a", "")
 	fixture.Run(t, r)
 	used(corev1.ResourceConfigMaps, 1)
-	e.Create(controllers.Deployments, fixture.Deployment("web", 4))
+	e.Create(reconcile.Deployments, fixture.Deployment("web", 4))
 	fixture.Run(t, r)
 	used(corev1.ResourcePods, 2)
 }
@@ -49,10 +50,10 @@ func TestQuotasAreCountedAgain(t *testing.T) {
 	q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "q"}}
 	q.Spec.Hard = corev1.ResourceList{corev1.ResourceConfigMaps: five}
 	q.Status.Hard, q.Status.Used = q.Spec.Hard, corev1.ResourceList{corev1.ResourceConfigMaps: one}
-	key := controllers.Key{Namespace: "default", Name: "q"}
+	key := reconcile.Key{Namespace: "default", Name: "q"}
 	step := func(objs ...runtime.Object) (writes int, again time.Duration) {
 		v := controllertest.NewView(t, objs...)
-		out := controllers.ResourceQuota().Step(v, []controllers.Key{key})
+		out := namespace.ResourceQuota().Step(v, []reconcile.Key{key})
 		if at, ok := out.Again[key]; ok {
 			again = at.Sub(v.Now())
 		}

@@ -8,23 +8,24 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	nodes "kuberow/controllers/internal/node"
+	"kuberow/controllers/internal/reconcile"
 	"kuberow/internal/podsupport"
 )
 
 // What others put into a node's status stays there through heartbeats: extended resources, conditions, attached volumes.
 func TestANodesStatusIsNotItsKubeletsAlone(t *testing.T) {
-	c := controllers.NodeFleet(controllers.Fleet{Names: []string{"node-1"}})
+	c := nodes.NodeFleet(nodes.Fleet{Names: []string{"node-1"}})
 	v := controllertest.NewView(t)
 	step := func() int {
-		out := c.Step(v, []controllers.Key{{Name: "node-1"}})
+		out := c.Step(v, []reconcile.Key{{Name: "node-1"}})
 		v.Apply(out, len(out.Writes))
 		return len(out.Writes)
 	}
 	for step() > 0 {
 	}
-	n := v.Get(controllers.Nodes, "", "node-1").(*corev1.Node)
+	n := v.Get(reconcile.Nodes, "", "node-1").(*corev1.Node)
 	const gpu, npd = corev1.ResourceName("example.com/gpu"), corev1.NodeConditionType("KernelDeadlock")
 	n.Status.Capacity[gpu] = resource.MustParse("4")
 	n.Status.Conditions = append(n.Status.Conditions, corev1.NodeCondition{Type: npd, Status: corev1.ConditionFalse})
@@ -32,7 +33,7 @@ func TestANodesStatusIsNotItsKubeletsAlone(t *testing.T) {
 	n.Status.Conditions[0].Status = corev1.ConditionUnknown
 	look := func(when string) {
 		t.Helper()
-		s := v.Get(controllers.Nodes, "", "node-1").(*corev1.Node).Status
+		s := v.Get(reconcile.Nodes, "", "node-1").(*corev1.Node).Status
 		if got := s.Allocatable[gpu]; got.Value() != 4 || s.Conditions[len(s.Conditions)-1].Type != npd || len(s.VolumesAttached) != 1 {
 			t.Errorf("%s: %+v", when, s)
 		}
@@ -59,12 +60,12 @@ func TestNodesDiffer(t *testing.T) {
 	size := func(cpu string) corev1.ResourceList {
 		return corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)}
 	}
-	fleet := controllers.Fleet{Names: controllers.FleetNames(4), Zones: []string{"a", "b", "c"}, Capacity: []corev1.ResourceList{size("8"), size("2")}}
-	c, v := controllers.NodeFleet(fleet), controllertest.NewView(t)
-	out := c.Step(v, []controllers.Key{{}})
+	fleet := nodes.Fleet{Names: nodes.FleetNames(4), Zones: []string{"a", "b", "c"}, Capacity: []corev1.ResourceList{size("8"), size("2")}}
+	c, v := nodes.NodeFleet(fleet), controllertest.NewView(t)
+	out := c.Step(v, []reconcile.Key{{}})
 	v.Apply(out, len(out.Writes))
 	for name, want := range map[string]string{"node-1": "a 8", "node-2": "b 2", "node-3": "c 2", "node-4": "a 2"} {
-		n := v.Get(controllers.Nodes, "", name).(*corev1.Node)
+		n := v.Get(reconcile.Nodes, "", name).(*corev1.Node)
 		if got := n.Labels[corev1.LabelTopologyZone] + " " + n.Status.Capacity.Cpu().String(); got != want {
 			t.Errorf("%s: zone and cpu %s, want %s", name, got, want)
 		}
@@ -74,14 +75,14 @@ func TestNodesDiffer(t *testing.T) {
 // A kubelet that starts beside running containers does not say that its nodes are not ready before it has heard of its engine.
 func TestANodeStaysReadyWhileItsKubeletStarts(t *testing.T) {
 	starting, status := false, corev1.ConditionTrue
-	c, v := controllers.NodeFleet(controllers.Fleet{Names: []string{"node-1"}, Starting: func() bool { return starting },
+	c, v := nodes.NodeFleet(nodes.Fleet{Names: []string{"node-1"}, Starting: func() bool { return starting },
 		Conditions: func(now metav1.Time) []corev1.NodeCondition {
 			return []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status, LastHeartbeatTime: now}}
 		}}), controllertest.NewView(t)
 	look := func() corev1.ConditionStatus {
-		out := c.Step(v, []controllers.Key{{Name: "node-1"}})
+		out := c.Step(v, []reconcile.Key{{Name: "node-1"}})
 		v.Apply(out, len(out.Writes))
-		return v.Get(controllers.Nodes, "", "node-1").(*corev1.Node).Status.Conditions[0].Status
+		return v.Get(reconcile.Nodes, "", "node-1").(*corev1.Node).Status.Conditions[0].Status
 	}
 	look()
 	starting, status = true, corev1.ConditionFalse
@@ -99,12 +100,12 @@ func TestAbilityConditionsFollowTheEngine(t *testing.T) {
 	conditions := func(metav1.Time) []corev1.NodeCondition {
 		return append(gaps.Conditions(), corev1.NodeCondition{Type: corev1.NodeReady})
 	}
-	c := controllers.NodeFleet(controllers.Fleet{Names: []string{"node-1"}, Conditions: conditions})
+	c := nodes.NodeFleet(nodes.Fleet{Names: []string{"node-1"}, Conditions: conditions})
 	v := controllertest.NewView(t)
 	for _, gaps = range []podsupport.Gaps{nil, {{Ability: podsupport.AppArmor}}, nil} {
-		out := c.Step(v, []controllers.Key{{Name: "node-1"}})
+		out := c.Step(v, []reconcile.Key{{Name: "node-1"}})
 		v.Apply(out, len(out.Writes))
-		got := v.Get(controllers.Nodes, "", "node-1").(*corev1.Node).Status.Conditions
+		got := v.Get(reconcile.Nodes, "", "node-1").(*corev1.Node).Status.Conditions
 		if len(got) != len(gaps)+1 || got[len(gaps)].Type != corev1.NodeReady {
 			t.Errorf("with the gaps %v, the conditions are %+v", gaps, got)
 		}

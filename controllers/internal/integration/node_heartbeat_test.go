@@ -10,18 +10,19 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	nodes "kuberow/controllers/internal/node"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestNodeHealthIgnoresTheNodesClock(t *testing.T) {
 	e := controllertest.New(t)
 	clock := clocktesting.NewFakeClock(time.Now())
-	start := func() *controllers.Runner {
-		r, err := controllers.NewRunner(controllers.Config{
+	start := func() *reconcile.Runner {
+		r, err := reconcile.NewRunner(reconcile.Config{
 			Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster, Clock: clock,
-			Controllers: []controllers.Controller{controllers.NodeLifecycle()}, Logger: controllertest.Quiet(),
+			Controllers: []reconcile.Controller{nodes.NodeLifecycle(nodes.Fleet{})}, Logger: controllertest.Quiet(),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -36,20 +37,20 @@ func TestNodeHealthIgnoresTheNodesClock(t *testing.T) {
 		skew  time.Duration
 	}{{"a", true, -time.Hour}, {"b", true, time.Hour}, {"c", false, -time.Hour}, {"d", false, time.Hour}}
 	for _, w := range workers {
-		e.Create(controllers.Nodes, node(w.name))
-		e.Create(controllers.Leases,
+		e.Create(reconcile.Nodes, node(w.name))
+		e.Create(reconcile.Leases,
 			&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "kube-node-lease", Name: w.name}})
 	}
 	heartbeat := func() {
 		for _, w := range workers {
 			now := clock.Now().Add(w.skew)
 			if w.lease {
-				e.Mutate(controllers.Leases, "kube-node-lease", w.name, "", func(obj runtime.Object) {
+				e.Mutate(reconcile.Leases, "kube-node-lease", w.name, "", func(obj runtime.Object) {
 					obj.(*coordinationv1.Lease).Spec.RenewTime = &metav1.MicroTime{Time: now}
 				})
 				continue
 			}
-			e.Mutate(controllers.Nodes, "", w.name, "status", func(obj runtime.Object) {
+			e.Mutate(reconcile.Nodes, "", w.name, "status", func(obj runtime.Object) {
 				obj.(*corev1.Node).Status.Conditions[0].LastHeartbeatTime = metav1.NewTime(now)
 			})
 		}
@@ -59,8 +60,8 @@ func TestNodeHealthIgnoresTheNodesClock(t *testing.T) {
 			change := func(obj runtime.Object) {
 				obj.(metav1.Object).SetAnnotations(map[string]string{"at": clock.Now().String()})
 			}
-			e.Mutate(controllers.Nodes, "", w.name, "", change)
-			e.Mutate(controllers.Leases, "kube-node-lease", w.name, "", change)
+			e.Mutate(reconcile.Nodes, "", w.name, "", change)
+			e.Mutate(reconcile.Leases, "kube-node-lease", w.name, "", change)
 		}
 	}
 	r := start()
@@ -71,7 +72,7 @@ func TestNodeHealthIgnoresTheNodesClock(t *testing.T) {
 			write()
 			fixture.Run(t, r)
 		}
-		for _, n := range controllertest.List[*corev1.Node](e, controllers.Nodes, "") {
+		for _, n := range controllertest.List[*corev1.Node](e, reconcile.Nodes, "") {
 			if got := n.Status.Conditions[0].Status; got != want {
 				t.Fatalf("%s: node %s has Ready=%s, want %s", when, n.Name, got, want)
 			}

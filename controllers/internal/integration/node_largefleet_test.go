@@ -9,8 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	nodes "kuberow/controllers/internal/node"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestNodesOfALargeFleetTakeTurnsToRenew(t *testing.T) {
@@ -22,13 +23,13 @@ func TestDeterministicFleetRenewsAllLeases(t *testing.T) {
 }
 
 func TestLargeFleetReportsUnchangedStatusLessOften(t *testing.T) {
-	fleet := controllers.NodeFleet(controllers.Fleet{Names: controllers.FleetNames(1002)})
+	fleet := nodes.NodeFleet(nodes.Fleet{Names: nodes.FleetNames(1002)})
 	v := controllertest.NewView(t)
 	writesNodeAfter := func(d time.Duration) bool {
 		v.Time = v.Time.Add(d)
-		out := fleet.Step(v, []controllers.Key{{Name: "node-1"}})
+		out := fleet.Step(v, []reconcile.Key{{Name: "node-1"}})
 		v.Apply(out, len(out.Writes))
-		return slices.ContainsFunc(out.Writes, func(w controllers.Write) bool { return w.Resource == controllers.Nodes })
+		return slices.ContainsFunc(out.Writes, func(w reconcile.Write) bool { return w.Resource == reconcile.Nodes })
 	}
 	if !writesNodeAfter(0) {
 		t.Fatal("the node did not register")
@@ -43,7 +44,7 @@ func TestLargeFleetReportsUnchangedStatusLessOften(t *testing.T) {
 
 func checkRenewals(t *testing.T, deterministic bool, perTick []int) {
 	t.Helper()
-	names := controllers.FleetNames(1002)
+	names := nodes.FleetNames(1002)
 	var objects []runtime.Object
 	for _, name := range names {
 		objects = append(objects, node(name), &coordinationv1.Lease{
@@ -51,12 +52,12 @@ func checkRenewals(t *testing.T, deterministic bool, perTick []int) {
 		})
 	}
 	v := controllertest.NewView(t, objects...)
-	fleet := controllers.NodeFleet(controllers.Fleet{Names: names, Deterministic: deterministic})
+	fleet := nodes.NodeFleet(nodes.Fleet{Names: names, Deterministic: deterministic})
 	renewals := map[string]int{}
 	for tick, want := range perTick {
 		got := 0
-		for _, w := range fleet.Step(v, []controllers.Key{{}}).Writes {
-			if w.Resource == controllers.Leases {
+		for _, w := range fleet.Step(v, []reconcile.Key{{}}).Writes {
+			if w.Resource == reconcile.Leases {
 				got++
 				renewals[w.Name]++
 			}

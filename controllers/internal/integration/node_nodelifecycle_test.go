@@ -8,9 +8,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	nodes "kuberow/controllers/internal/node"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func node(name string, change ...func(*corev1.Node)) *corev1.Node {
@@ -26,26 +27,26 @@ func node(name string, change ...func(*corev1.Node)) *corev1.Node {
 }
 
 func TestASilentNodeBecomesUnknownThenTainted(t *testing.T) {
-	c := controllers.NodeLifecycle()
+	c := nodes.NodeLifecycle(nodes.Fleet{})
 	v := controllertest.NewView(t, node("node-1"))
-	if told := v.Told(c.Step(v, []controllers.Key{{}})); len(told) != 0 {
+	if told := v.Told(c.Step(v, []reconcile.Key{{}})); len(told) != 0 {
 		t.Errorf("while it is alive: %q", told)
 	}
 	// An hour without a look, of a laptop with its lid closed, says nothing about the node. What counts is what it lets pass from then on.
 	v.Time = controllertest.Now.Add(time.Hour)
 	for wake := v.Time; v.Time.Sub(wake) <= 50*time.Second; v.Time = v.Time.Add(5 * time.Second) {
-		if told := v.Told(c.Step(v, []controllers.Key{{}})); len(told) != 0 {
+		if told := v.Told(c.Step(v, []reconcile.Key{{}})); len(told) != 0 {
 			t.Errorf("%s after the wake-up: %q", v.Time.Sub(wake), told)
 		}
 	}
-	out := c.Step(v, []controllers.Key{{}})
-	n := v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node)
+	out := c.Step(v, []reconcile.Key{{}})
+	n := v.Changed(out, reconcile.Nodes, "", "node-1").(*corev1.Node)
 	if got := n.Status.Conditions[0]; got.Status != corev1.ConditionUnknown || got.Message != "Kubelet stopped posting node status." {
 		t.Errorf("after the grace period: %+v", got)
 	}
 	v = controllertest.NewView(t, n, node("node-2"))
-	out = c.Step(v, []controllers.Key{{Name: "node-1"}})
-	n = v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node)
+	out = c.Step(v, []reconcile.Key{{Name: "node-1"}})
+	n = v.Changed(out, reconcile.Nodes, "", "node-1").(*corev1.Node)
 	var taints []string
 	for _, taint := range n.Spec.Taints {
 		taints = append(taints, taint.ToString())
@@ -68,11 +69,11 @@ func TestTaintsEvictWhenPatienceIsOver(t *testing.T) {
 		p.Spec.Tolerations = []corev1.Toleration{{Key: "k", Operator: corev1.TolerationOpExists}}
 	}
 	v := controllertest.NewView(t, tainted, fixture.Pod("none", nil, added.Time), fixture.Pod("some", nil, added.Time, patient), fixture.Pod("all", nil, added.Time, forever))
-	keys := []controllers.Key{{Namespace: "default", Name: "none"}, {Namespace: "default", Name: "some"}, {Namespace: "default", Name: "all"}}
-	out := controllers.TaintEviction().Step(v, keys)
-	deleted := func(out controllers.Outcome) (names []string) {
+	keys := []reconcile.Key{{Namespace: "default", Name: "none"}, {Namespace: "default", Name: "some"}, {Namespace: "default", Name: "all"}}
+	out := nodes.TaintEviction().Step(v, keys)
+	deleted := func(out reconcile.Outcome) (names []string) {
 		for _, w := range out.Writes {
-			if w.Verb == controllers.Delete {
+			if w.Verb == reconcile.Delete {
 				names = append(names, w.Name)
 			}
 		}
@@ -85,7 +86,7 @@ func TestTaintsEvictWhenPatienceIsOver(t *testing.T) {
 		t.Errorf("asked to be called at %v", at)
 	}
 	v.Time = added.Add(300 * time.Second)
-	if got := deleted(controllers.TaintEviction().Step(v, keys[1:])); !slices.Equal(got, []string{"some"}) {
+	if got := deleted(nodes.TaintEviction().Step(v, keys[1:])); !slices.Equal(got, []string{"some"}) {
 		t.Errorf("after five minutes: deleted %v, want some", got)
 	}
 }
@@ -94,8 +95,8 @@ func TestOldNamesOfNodeLabelsFollowTheNewOnes(t *testing.T) {
 	v := controllertest.NewView(t, node("node-1", func(n *corev1.Node) {
 		n.Labels = map[string]string{corev1.LabelOSStable: "linux", corev1.LabelArchStable: "arm64", "beta.kubernetes.io/arch": "amd64"}
 	}))
-	out := controllers.NodeLifecycle().Step(v, []controllers.Key{{Name: "node-1"}})
-	got := v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node).Labels
+	out := nodes.NodeLifecycle(nodes.Fleet{}).Step(v, []reconcile.Key{{Name: "node-1"}})
+	got := v.Changed(out, reconcile.Nodes, "", "node-1").(*corev1.Node).Labels
 	if got["beta.kubernetes.io/os"] != "linux" || got["beta.kubernetes.io/arch"] != "arm64" {
 		t.Errorf("labels: %v", got)
 	}
@@ -105,8 +106,8 @@ func TestAPeriodicCheckStillLabelsAChangedNode(t *testing.T) {
 	v := controllertest.NewView(t, node("node-1", func(n *corev1.Node) {
 		n.Labels = map[string]string{corev1.LabelOSStable: "linux"}
 	}))
-	out := controllers.NodeLifecycle().Step(v, []controllers.Key{{Name: "node-1"}, {}})
-	got := v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node).Labels
+	out := nodes.NodeLifecycle(nodes.Fleet{}).Step(v, []reconcile.Key{{Name: "node-1"}, {}})
+	got := v.Changed(out, reconcile.Nodes, "", "node-1").(*corev1.Node).Labels
 	if got["beta.kubernetes.io/os"] != "linux" {
 		t.Errorf("labels: %v", got)
 	}
@@ -114,15 +115,15 @@ func TestAPeriodicCheckStillLabelsAChangedNode(t *testing.T) {
 
 // A view can show a change before the node's key is due. A write at that time would have no cause.
 func TestAPeriodicCheckLeavesAReadyNodeToItsKey(t *testing.T) {
-	c := controllers.NodeLifecycle()
+	c := nodes.NodeLifecycle(nodes.Fleet{})
 	v := controllertest.NewView(t, node("node-1", func(n *corev1.Node) {
 		n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeNotReady, Effect: corev1.TaintEffectNoSchedule}}
 	}))
-	if told := v.Told(c.Step(v, []controllers.Key{{}})); len(told) != 0 {
+	if told := v.Told(c.Step(v, []reconcile.Key{{}})); len(told) != 0 {
 		t.Errorf("the periodic check wrote %q", told)
 	}
-	out := c.Step(v, []controllers.Key{{Name: "node-1"}})
-	if taints := v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node).Spec.Taints; len(taints) != 0 {
+	out := c.Step(v, []reconcile.Key{{Name: "node-1"}})
+	if taints := v.Changed(out, reconcile.Nodes, "", "node-1").(*corev1.Node).Spec.Taints; len(taints) != 0 {
 		t.Errorf("taints: %v", taints)
 	}
 }
@@ -133,8 +134,8 @@ func TestANodeThatNeverReportedKeepsWhatEvicts(t *testing.T) {
 		n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeNotReady, Effect: corev1.TaintEffectNoSchedule},
 			{Key: corev1.TaintNodeNotReady, Effect: corev1.TaintEffectNoExecute}, {Key: corev1.TaintNodeNotReady, Effect: corev1.TaintEffectPreferNoSchedule}}
 	}))
-	out := controllers.NodeLifecycle().Step(v, []controllers.Key{{Name: "node-1"}})
-	got := v.Changed(out, controllers.Nodes, "", "node-1").(*corev1.Node).Spec.Taints
+	out := nodes.NodeLifecycle(nodes.Fleet{}).Step(v, []reconcile.Key{{Name: "node-1"}})
+	got := v.Changed(out, reconcile.Nodes, "", "node-1").(*corev1.Node).Spec.Taints
 	if len(got) != 2 || got[0].Effect != corev1.TaintEffectNoExecute || got[1].Effect != corev1.TaintEffectPreferNoSchedule {
 		t.Errorf("taints: %v", got)
 	}

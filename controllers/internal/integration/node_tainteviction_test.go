@@ -8,13 +8,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	nodes "kuberow/controllers/internal/node"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // evictionTime returns when c will evict a pod, created at controllertest.Now, that tolerates taints for some seconds.
-func evictionTime(t *testing.T, c controllers.Controller, tainted time.Time, seconds int64) time.Time {
+func evictionTime(t *testing.T, c reconcile.Controller, tainted time.Time, seconds int64) time.Time {
 	t.Helper()
 	n := node("node-1")
 	p := fixture.Pod("p", nil, controllertest.Now)
@@ -22,9 +23,9 @@ func evictionTime(t *testing.T, c controllers.Controller, tainted time.Time, sec
 	p.CreationTimestamp = metav1.NewTime(controllertest.Now)
 	p.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists, TolerationSeconds: &seconds}}
 	v := controllertest.NewView(t, n, p)
-	key := controllers.Key{Namespace: p.Namespace, Name: p.Name}
+	key := reconcile.Key{Namespace: p.Namespace, Name: p.Name}
 	v.Time = v.Time.Add(time.Minute)
-	out := c.Step(v, []controllers.Key{key})
+	out := c.Step(v, []reconcile.Key{key})
 	if len(out.Writes) > 0 {
 		t.Fatalf("evicted early: %q", v.Told(out))
 	}
@@ -32,7 +33,7 @@ func evictionTime(t *testing.T, c controllers.Controller, tainted time.Time, sec
 }
 
 func TestEvictionDeadline(t *testing.T) {
-	c := controllers.TaintEviction()
+	c := nodes.TaintEviction()
 	created := controllertest.Now
 	want := created.Add(300 * time.Second)
 	if got := evictionTime(t, c, created.Add(-time.Hour), 300); !got.Equal(want) {

@@ -7,8 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	nodecontrollers "kuberow/controllers/internal/node"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestEvictionDependsOnZoneHealth(t *testing.T) {
@@ -38,8 +39,8 @@ func TestEvictionDependsOnZoneHealth(t *testing.T) {
 			nodes = append(nodes, n)
 		}
 		v := controllertest.NewView(t, nodes...)
-		out := controllers.NodeLifecycle().Step(v, []controllers.Key{{}})
-		taints := v.Changed(out, controllers.Nodes, "", "node-0").(*corev1.Node).Spec.Taints
+		out := nodecontrollers.NodeLifecycle(nodecontrollers.Fleet{}).Step(v, []reconcile.Key{{}})
+		taints := v.Changed(out, reconcile.Nodes, "", "node-0").(*corev1.Node).Spec.Taints
 		if taints[0].MatchTaint(&taint) != test.want {
 			t.Errorf("%s: taints are %v, want NoExecute: %t", name, taints, test.want)
 		}

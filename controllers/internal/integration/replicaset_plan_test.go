@@ -7,10 +7,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/replicaset"
 )
 
 func TestPlanForAMissingPod(t *testing.T) {
@@ -41,7 +41,7 @@ mutate replicasets/rs/status
   terminatingReplicas: 0
 requeue after 20s
 `
-	if diff := cmp.Diff(want, fixture.Plan(t, controllers.ReplicaSet(), v, reconcile.NameKey(rs))); diff != "" {
+	if diff := cmp.Diff(want, fixture.Plan(t, replicaset.New(), v, reconcile.NameKey(rs))); diff != "" {
 		t.Errorf("plan (-want +got):\n%s", diff)
 	}
 }

@@ -12,24 +12,25 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/replicaset"
 )
 
-var rsKey = controllers.Key{Namespace: "default", Name: "rs"}
+var rsKey = reconcile.Key{Namespace: "default", Name: "rs"}
 
-func stepReplicaSet(t *testing.T, objs ...runtime.Object) (*controllertest.View, controllers.Outcome) {
+func stepReplicaSet(t *testing.T, objs ...runtime.Object) (*controllertest.View, reconcile.Outcome) {
 	t.Helper()
 	v := controllertest.NewView(t, objs...)
-	return v, controllers.ReplicaSet().Step(v, []controllers.Key{rsKey})
+	return v, replicaset.New().Step(v, []reconcile.Key{rsKey})
 }
 
 func TestReplicaSetCreatesInDoublingBatches(t *testing.T) {
 	_, out := stepReplicaSet(t, fixture.ReplicaSet(10))
 	var sizes []int
 	for _, w := range out.Writes {
-		if w.Verb != controllers.Create {
+		if w.Verb != reconcile.Create {
 			continue
 		}
 		if w.Beside {
@@ -46,11 +47,11 @@ func TestReplicaSetCreatesInDoublingBatches(t *testing.T) {
 func TestReplicaSetTellsWhyItCannotCreate(t *testing.T) {
 	v, out := stepReplicaSet(t, fixture.ReplicaSet(1))
 	followed := out.Writes[0].Failed(errors.New("no room"))
-	told := v.Told(controllers.Outcome{Writes: followed})
+	told := v.Told(reconcile.Outcome{Writes: followed})
 	if want := []string{"event Warning FailedCreate: Error creating: no room", "mutate replicasets/status rs"}; !slices.Equal(told, want) {
 		t.Errorf("after a failure: got %q, want %q", told, want)
 	}
-	rs := v.Changed(controllers.Outcome{Writes: followed}, controllers.ReplicaSets, "default", "rs").(*appsv1.ReplicaSet)
+	rs := v.Changed(reconcile.Outcome{Writes: followed}, reconcile.ReplicaSets, "default", "rs").(*appsv1.ReplicaSet)
 	if c := rs.Status.Conditions; len(c) != 1 || c[0].Type != appsv1.ReplicaSetReplicaFailure || c[0].Reason != "FailedCreate" || c[0].Message != "no room" {
 		t.Errorf("conditions: %+v", c)
 	}
@@ -92,7 +93,7 @@ func TestReplicaSetAdoptsAndLetsGo(t *testing.T) {
 	other := fixture.Pod("lost", rs, controllertest.Now, func(p *corev1.Pod) { p.Labels = map[string]string{"app": "other"} })
 	v, out := stepReplicaSet(t, rs, fixture.Pod("stray", nil, controllertest.Now), fixture.Pod("mine", rs, controllertest.Now), other)
 	for name, want := range map[string]int{"stray": 1, "mine": 1, "lost": 0} {
-		p := v.Changed(out, controllers.Pods, "default", name).(*corev1.Pod)
+		p := v.Changed(out, reconcile.Pods, "default", name).(*corev1.Pod)
 		if len(p.OwnerReferences) != want {
 			t.Errorf("%s: %d owners, want %d", name, len(p.OwnerReferences), want)
 		}
@@ -107,7 +108,7 @@ func TestReplicaSetAdoptsAndLetsGo(t *testing.T) {
 func TestReplicaSetCountsAvailability(t *testing.T) {
 	rs := fixture.ReplicaSet(2, func(rs *appsv1.ReplicaSet) { rs.Spec.MinReadySeconds = 10 })
 	v, out := stepReplicaSet(t, rs, fixture.Pod("a", rs, controllertest.Now.Add(-time.Minute)), fixture.Pod("b", rs, controllertest.Now.Add(-4*time.Second)))
-	s := v.Changed(out, controllers.ReplicaSets, "default", "rs").(*appsv1.ReplicaSet).Status
+	s := v.Changed(out, reconcile.ReplicaSets, "default", "rs").(*appsv1.ReplicaSet).Status
 	if got := fmt.Sprint(s.Replicas, s.ReadyReplicas, s.AvailableReplicas); got != "2 2 1" {
 		t.Errorf("replicas, ready, available: got %s, want 2 2 1", got)
 	}

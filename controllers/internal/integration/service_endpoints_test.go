@@ -11,9 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
+	services "kuberow/controllers/internal/service"
 )
 
 func service(change ...func(*corev1.Service)) *corev1.Service {
@@ -43,7 +44,7 @@ func TestSlicesHoldAHundredEach(t *testing.T) {
 		objs = append(objs, podAt(fmt.Sprintf("p%03d", i), fmt.Sprintf("10.112.1.%d", i), true))
 	}
 	v := controllertest.NewView(t, objs...)
-	out := controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})
+	out := services.EndpointSlice().Step(v, []reconcile.Key{fixture.WebKey})
 	var sizes []int
 	for _, w := range out.Writes {
 		slice := w.Object.(*discoveryv1.EndpointSlice)
@@ -59,18 +60,18 @@ func TestSlicesHoldAHundredEach(t *testing.T) {
 
 func TestASliceOfNoPodsStays(t *testing.T) {
 	v := controllertest.NewView(t, service())
-	out := controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})
+	out := services.EndpointSlice().Step(v, []reconcile.Key{fixture.WebKey})
 	if told := v.Told(out); !slices.Equal(told, []string{"create endpointslices web-*"}) {
 		t.Fatalf("without pods: got %q", told)
 	}
 	made := out.Writes[0].Object.(*discoveryv1.EndpointSlice)
 	made.Name = "web-abc"
 	v = controllertest.NewView(t, service(), made)
-	if told := v.Told(controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})); len(told) != 0 {
+	if told := v.Told(services.EndpointSlice().Step(v, []reconcile.Key{fixture.WebKey})); len(told) != 0 {
 		t.Errorf("when it is there: got %q", told)
 	}
 	v = controllertest.NewView(t, service(), made, podAt("p", "10.112.1.1", true))
-	out = controllers.EndpointSlice().Step(v, []controllers.Key{fixture.WebKey})
+	out = services.EndpointSlice().Step(v, []reconcile.Key{fixture.WebKey})
 	if told := v.Told(out); !slices.Equal(told, []string{"mutate endpointslices web-abc"}) {
 		t.Errorf("when the first pod comes: got %q, want the slice used again", told)
 	}
@@ -78,7 +79,7 @@ func TestASliceOfNoPodsStays(t *testing.T) {
 
 func TestEndpointsTellReadyFromNot(t *testing.T) {
 	v := controllertest.NewView(t, service(), podAt("b", "10.112.1.2", true), podAt("a", "10.112.1.1", true), podAt("c", "10.112.1.3", false))
-	out := controllers.EndpointsController().Step(v, []controllers.Key{fixture.WebKey})
+	out := services.EndpointsController().Step(v, []reconcile.Key{fixture.WebKey})
 	e := out.Writes[0].Object.(*corev1.Endpoints)
 	if len(e.Subsets) != 1 {
 		t.Fatalf("subsets: %+v", e.Subsets)
@@ -93,14 +94,14 @@ func TestEndpointsOfAPersonMayPrecedeTheirService(t *testing.T) {
 	e := &corev1.Endpoints{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "old"}}
 	own := e.DeepCopy()
 	own.Labels = map[string]string{"endpoints.kubernetes.io/managed-by": "endpoint-controller"}
-	keysOf := controllers.EndpointsController().Keys[controllers.Endpoints]
+	keysOf := services.EndpointsController().Keys[reconcile.Endpoints]
 	for name, test := range map[string]struct {
-		change controllers.Object
+		change reconcile.Object
 		want   int
 	}{
-		"a person's": {controllers.Object{Now: e}, 0},
-		"own":        {controllers.Object{Now: own}, 1},
-		"gone":       {controllers.Object{Prev: e}, 1},
+		"a person's": {reconcile.Object{Now: e}, 0},
+		"own":        {reconcile.Object{Now: own}, 1},
+		"gone":       {reconcile.Object{Prev: e}, 1},
 	} {
 		if got := len(keysOf(nil, test.change)); got != test.want {
 			t.Errorf("%s: %d keys, want %d", name, got, test.want)

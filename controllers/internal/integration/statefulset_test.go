@@ -10,9 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/statefulset"
 )
 
 // statefulSet is one as the store has it.
@@ -106,7 +107,7 @@ func TestStatefulSetSteps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := controllertest.NewView(t, test.objs...)
-			out := controllers.StatefulSet().Step(v, []controllers.Key{{Namespace: "default", Name: "db"}})
+			out := statefulset.New().Step(v, []reconcile.Key{{Namespace: "default", Name: "db"}})
 			want := append(append([]string{revision}, test.want...), "mutate statefulsets/status db")
 			if got := v.Told(out); !slices.Equal(got, want) {
 				t.Errorf("got  %q\nwant %q", got, want)
@@ -118,10 +119,10 @@ func TestStatefulSetSteps(t *testing.T) {
 // A set may want more than there will ever be: a step makes some, and reads its template once.
 func TestAHugeStatefulSetGrowsInSteps(t *testing.T) {
 	huge := statefulSet(20000, "pg:2", func(s *appsv1.StatefulSet) { s.Spec.PodManagementPolicy = appsv1.ParallelPodManagement })
-	out := controllers.StatefulSet().Step(controllertest.NewView(t, huge), []controllers.Key{{Namespace: "default", Name: "db"}})
+	out := statefulset.New().Step(controllertest.NewView(t, huge), []reconcile.Key{{Namespace: "default", Name: "db"}})
 	pods := 0
 	for _, w := range out.Writes {
-		if w.Verb == controllers.Create && w.Resource == controllers.Pods {
+		if w.Verb == reconcile.Create && w.Resource == reconcile.Pods {
 			pods++
 		}
 	}
@@ -141,7 +142,7 @@ func TestAClaimWakesItsStatefulSet(t *testing.T) {
 	v := controllertest.NewView(t, of("db", "data"), of("my-db", "data"), of("my-db-2", "x"), of("2", "data-my-db"))
 	for claim, want := range map[string][]string{"data-my-db-2": {"my-db"}, "data-db-0": {"db"}, "x-my-db-2-11": {"my-db-2"}, "data-my-db-2-0": {"2"}, "data": nil} {
 		var got []string
-		for _, k := range controllers.StatefulSet().Keys[controllers.PersistentVolumeClaims](v, controllers.Object{
+		for _, k := range statefulset.New().Keys[reconcile.PersistentVolumeClaims](v, reconcile.Object{
 			Now: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: claim}}}) {
 			got = append(got, k.Name)
 		}
@@ -155,29 +156,29 @@ func TestAStatefulSetRollsOutInOrder(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, fixture.Controllers(2)...)
 	fixture.Run(t, r)
-	e.Create(controllers.StatefulSets, statefulSet(3, "pg:1"))
+	e.Create(reconcile.StatefulSets, statefulSet(3, "pg:1"))
 	fixture.Run(t, r)
-	e.Mutate(controllers.StatefulSets, "default", "db", "", func(obj runtime.Object) {
+	e.Mutate(reconcile.StatefulSets, "default", "db", "", func(obj runtime.Object) {
 		obj.(*appsv1.StatefulSet).Spec.Template.Spec.Containers[0].Image = "pg:2"
 	})
 	fixture.Run(t, r)
 	var names []string
-	for _, p := range controllertest.List[*corev1.Pod](e, controllers.Pods, "default") {
+	for _, p := range controllertest.List[*corev1.Pod](e, reconcile.Pods, "default") {
 		names = append(names, p.Name+" "+p.Labels[appsv1.StatefulSetRevisionLabel]+" "+p.Spec.Hostname)
 	}
 	if want := []string{"db-0 " + newDB + " db-0", "db-1 " + newDB + " db-1", "db-2 " + newDB + " db-2"}; !slices.Equal(names, want) {
 		t.Errorf("pods %q, want %q", names, want)
 	}
-	s := controllertest.Get[*appsv1.StatefulSet](e, controllers.StatefulSets, "default", "db").Status
+	s := controllertest.Get[*appsv1.StatefulSet](e, reconcile.StatefulSets, "default", "db").Status
 	if s.CurrentRevision != newDB || s.CurrentReplicas != 3 || s.ReadyReplicas != 3 || s.UpdatedReplicas != 3 {
 		t.Errorf("status %+v", s)
 	}
 	// Back: the first revision gets a new number, and none is made.
-	e.Mutate(controllers.StatefulSets, "default", "db", "", func(obj runtime.Object) {
+	e.Mutate(reconcile.StatefulSets, "default", "db", "", func(obj runtime.Object) {
 		obj.(*appsv1.StatefulSet).Spec.Template.Spec.Containers[0].Image = "pg:1"
 	})
 	fixture.Run(t, r)
-	for _, rev := range controllertest.List[*appsv1.ControllerRevision](e, controllers.ControllerRevisions, "default") {
+	for _, rev := range controllertest.List[*appsv1.ControllerRevision](e, reconcile.ControllerRevisions, "default") {
 		if want := map[string]int64{oldDB: 3, newDB: 2}[rev.Name]; rev.Revision != want {
 			t.Errorf("revision %s has number %d, want %d", rev.Name, rev.Revision, want)
 		}

@@ -7,9 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
+	volumes "kuberow/controllers/internal/volume"
 )
 
 func TestAnEphemeralVolumeGetsItsClaim(t *testing.T) {
@@ -18,9 +19,9 @@ func TestAnEphemeralVolumeGetsItsClaim(t *testing.T) {
 	p.Spec.Volumes = []corev1.Volume{{Name: "plain"}, {Name: "scratch", VolumeSource: corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{
 		VolumeClaimTemplate: &corev1.PersistentVolumeClaimTemplate{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}},
 			Spec: corev1.PersistentVolumeClaimSpec{VolumeName: "v"}}}}}}
-	c := controllers.EphemeralVolume()
-	keys := c.Keys[controllers.Pods](nil, controllers.Object{Now: p})
-	if want := []controllers.Key{{Namespace: p.Namespace, Name: "web"}}; !slices.Equal(keys, want) {
+	c := volumes.EphemeralVolume()
+	keys := c.Keys[reconcile.Pods](nil, reconcile.Object{Now: p})
+	if want := []reconcile.Key{{Namespace: p.Namespace, Name: "web"}}; !slices.Equal(keys, want) {
 		t.Fatalf("keys: got %v, want %v", keys, want)
 	}
 	v := controllertest.NewView(t, p)

@@ -7,8 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/reconcile"
+	volumes "kuberow/controllers/internal/volume"
 )
 
 func TestOnlyAnEnlargedClaimIsExpanded(t *testing.T) {
@@ -22,8 +23,8 @@ func TestOnlyAnEnlargedClaimIsExpanded(t *testing.T) {
 		volume.Spec.ClaimRef = &corev1.ObjectReference{UID: claim.UID}
 
 		v := controllertest.NewView(t, claim, volume)
-		key := controllers.Key{Resource: controllers.PersistentVolumeClaims, Namespace: "default", Name: "c"}
-		writes := v.Told(controllers.VolumeProvisioner(nil).Step(v, []controllers.Key{key}))
+		key := reconcile.Key{Resource: reconcile.PersistentVolumeClaims, Namespace: "default", Name: "c"}
+		writes := v.Told(volumes.VolumeProvisioner(nil).Step(v, []reconcile.Key{key}))
 		if expanding := len(writes) > 0; expanding != want {
 			t.Errorf("a request for %s of 1Gi: %q", request, writes)
 		}

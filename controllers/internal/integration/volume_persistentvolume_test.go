@@ -12,9 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
+	volumes "kuberow/controllers/internal/volume"
 )
 
 func storage(size string) corev1.ResourceList {
@@ -71,10 +72,10 @@ func TestTheBinderSteps(t *testing.T) {
 	binds := func(v string) []string {
 		return []string{"mutate persistentvolumes " + v, "mutate persistentvolumes/status " + v, "mutate persistentvolumeclaims c", "mutate persistentvolumeclaims/status c"}
 	}
-	claimKey := controllers.Key{Namespace: "default", Name: "c", Resource: controllers.PersistentVolumeClaims}
-	volumeKey := controllers.Key{Name: "v", Resource: controllers.PersistentVolumes}
+	claimKey := reconcile.Key{Namespace: "default", Name: "c", Resource: reconcile.PersistentVolumeClaims}
+	volumeKey := reconcile.Key{Name: "v", Resource: reconcile.PersistentVolumes}
 	for name, test := range map[string]struct {
-		key  controllers.Key
+		key  reconcile.Key
 		objs []runtime.Object
 		want []string
 	}{
@@ -100,7 +101,7 @@ func TestTheBinderSteps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := controllertest.NewView(t, test.objs...)
-			if got := v.Told(controllers.VolumeBinder().Step(v, []controllers.Key{test.key})); !slices.Equal(got, test.want) {
+			if got := v.Told(volumes.VolumeBinder().Step(v, []reconcile.Key{test.key})); !slices.Equal(got, test.want) {
 				t.Errorf("got  %q\nwant %q", got, test.want)
 			}
 		})
@@ -117,15 +118,15 @@ func TestClaimsOfOneStepGetDifferentVolumes(t *testing.T) {
 	}
 	objs := []runtime.Object{volume("v", "5Gi", "Available"), volume("w", "5Gi", "Available"), volume("x", "5Gi", "Available"),
 		claim(called("a")), claim(called("b")), claim(called("c"), wants("x")), claim(called("d"), wants("x")), claim(called("e"))}
-	var keys []controllers.Key
+	var keys []reconcile.Key
 	for _, name := range []string{"a", "b", "c", "d", "e"} {
-		keys = append(keys, controllers.Key{Namespace: "default", Name: name, Resource: controllers.PersistentVolumeClaims})
+		keys = append(keys, reconcile.Key{Namespace: "default", Name: name, Resource: reconcile.PersistentVolumeClaims})
 	}
 	v := controllertest.NewView(t, objs...)
-	out := controllers.VolumeBinder().Step(v, keys)
+	out := volumes.VolumeBinder().Step(v, keys)
 	got := map[string]string{}
 	for _, name := range []string{"v", "w", "x"} {
-		got[name] = v.Changed(out, controllers.PersistentVolumes, "", name).(*corev1.PersistentVolume).Spec.ClaimRef.Name
+		got[name] = v.Changed(out, reconcile.PersistentVolumes, "", name).(*corev1.PersistentVolume).Spec.ClaimRef.Name
 	}
 	if want := map[string]string{"v": "a", "w": "b", "x": "c"}; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
@@ -136,32 +137,32 @@ func TestWhatIsInUseStays(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, fixture.Controllers(1)...)
 	fixture.Run(t, r)
-	e.Create(controllers.PersistentVolumes, volume("v", "5Gi", "", func(pv *corev1.PersistentVolume) {
+	e.Create(reconcile.PersistentVolumes, volume("v", "5Gi", "", func(pv *corev1.PersistentVolume) {
 		pv.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolume"}
 	}))
-	e.Create(controllers.PersistentVolumeClaims, claim(func(c *corev1.PersistentVolumeClaim) {
+	e.Create(reconcile.PersistentVolumeClaims, claim(func(c *corev1.PersistentVolumeClaim) {
 		c.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}
 		c.UID = ""
 	}))
 	fixture.Run(t, r)
-	e.Create(controllers.Pods, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "user"},
+	e.Create(reconcile.Pods, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "user"},
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "nginx:1"}}, Volumes: []corev1.Volume{{Name: "v",
 			VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "c"}}}}}})
 	fixture.Run(t, r)
 	look := func() (*corev1.PersistentVolumeClaim, corev1.PersistentVolumePhase) {
-		pv := controllertest.Get[*corev1.PersistentVolume](e, controllers.PersistentVolumes, "", "v")
-		return controllertest.Get[*corev1.PersistentVolumeClaim](e, controllers.PersistentVolumeClaims, "default", "c"), pv.Status.Phase
+		pv := controllertest.Get[*corev1.PersistentVolume](e, reconcile.PersistentVolumes, "", "v")
+		return controllertest.Get[*corev1.PersistentVolumeClaim](e, reconcile.PersistentVolumeClaims, "default", "c"), pv.Status.Phase
 	}
 	c, phase := look()
 	if c.Status.Phase != corev1.ClaimBound || c.Spec.VolumeName != "v" || phase != corev1.VolumeBound || len(c.Status.Conditions) != 1 || c.Status.Conditions[0].Reason != "PodUsingPVC" {
 		t.Fatalf("claim %+v, volume %s", c.Status, phase)
 	}
-	e.Delete(controllers.PersistentVolumeClaims, "default", "c", "")
+	e.Delete(reconcile.PersistentVolumeClaims, "default", "c", "")
 	fixture.Run(t, r)
 	if c, _ := look(); c == nil || len(c.Finalizers) != 1 {
 		t.Fatalf("a claim in use: %+v", c)
 	}
-	e.Delete(controllers.Pods, "default", "user", "")
+	e.Delete(reconcile.Pods, "default", "user", "")
 	fixture.Run(t, r)
 	if c, phase := look(); c != nil || phase != corev1.VolumeReleased {
 		t.Errorf("after the pod: claim %v, volume %s", c, phase)

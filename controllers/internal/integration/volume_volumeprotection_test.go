@@ -9,8 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/reconcile"
+	volumes "kuberow/controllers/internal/volume"
 )
 
 func TestAClassOfAttributesStaysWhileItIsNamed(t *testing.T) {
@@ -27,7 +28,7 @@ func TestAClassOfAttributesStaysWhileItIsNamed(t *testing.T) {
 		"a volume": {&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "v"}, Spec: corev1.PersistentVolumeSpec{VolumeAttributesClassName: &gold}}, true},
 	} {
 		v := controllertest.NewView(t, class.DeepCopy(), test.user)
-		out := controllers.AttributesClassProtection().Step(v, []controllers.Key{{Name: gold}})
+		out := volumes.AttributesClassProtection().Step(v, []reconcile.Key{{Name: gold}})
 		want := []string{"mutate volumeattributesclasses gold"}
 		if test.stays {
 			want = nil

@@ -11,18 +11,18 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"kuberow/api/kinds"
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // watching is a controller of config maps whose Step a test gives.
-func watching(step func(v controllers.View, keys []controllers.Key) controllers.Outcome) controllers.Controller {
-	return controllers.Controller{
+func watching(step func(v reconcile.View, keys []reconcile.Key) reconcile.Outcome) reconcile.Controller {
+	return reconcile.Controller{
 		Name: "test",
-		Keys: map[controllers.Resource]controllers.KeysFunc{
-			controllers.ConfigMaps: func(_ controllers.View, c controllers.Object) []controllers.Key {
-				return []controllers.Key{controllers.NameKey(c.Current())}
+		Keys: map[reconcile.Resource]reconcile.KeysFunc{
+			reconcile.ConfigMaps: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+				return []reconcile.Key{reconcile.NameKey(c.Current())}
 			},
 		},
 		Step: step,
@@ -30,9 +30,9 @@ func watching(step func(v controllers.View, keys []controllers.Key) controllers.
 }
 
 // mutate is a write that changes a config map.
-func mutate(k controllers.Key, change func(*corev1.ConfigMap) error) controllers.Write {
-	return controllers.Write{Verb: controllers.Mutate, Key: k, Write: kinds.Write{
-		Resource: controllers.ConfigMaps, Namespace: k.Namespace, Name: k.Name,
+func mutate(k reconcile.Key, change func(*corev1.ConfigMap) error) reconcile.Write {
+	return reconcile.Write{Verb: reconcile.Mutate, Key: k, Write: kinds.Write{
+		Resource: reconcile.ConfigMaps, Namespace: k.Namespace, Name: k.Name,
 		Mutate: func(obj runtime.Object) error { return change(obj.(*corev1.ConfigMap)) },
 	}}
 }
@@ -40,9 +40,9 @@ func mutate(k controllers.Key, change func(*corev1.ConfigMap) error) controllers
 func TestAViewShowsTheControllersOwnWrites(t *testing.T) {
 	e := controllertest.New(t)
 	steps := 0
-	r := e.Runner(8, watching(func(v controllers.View, keys []controllers.Key) (out controllers.Outcome) {
+	r := e.Runner(8, watching(func(v reconcile.View, keys []reconcile.Key) (out reconcile.Outcome) {
 		for _, k := range keys {
-			cm, ok := v.Get(controllers.ConfigMaps, k.Namespace, k.Name).(*corev1.ConfigMap)
+			cm, ok := v.Get(reconcile.ConfigMaps, k.Namespace, k.Name).(*corev1.ConfigMap)
 			if !ok || len(cm.Data) >= 5 {
 				continue
 			}
@@ -60,7 +60,7 @@ func TestAViewShowsTheControllersOwnWrites(t *testing.T) {
 		}
 		return out
 	}))
-	e.Create(controllers.ConfigMaps, fixture.ConfigMap("c"))
+	e.Create(reconcile.ConfigMaps, fixture.ConfigMap("c"))
 	fixture.Run(t, r)
 	if steps != 5 {
 		t.Errorf("%d steps, want 5", steps)
@@ -71,19 +71,19 @@ func TestAFailedWriteIsRepeatedLaterAndLater(t *testing.T) {
 	e := controllertest.New(t)
 	clock := clocktesting.NewFakeClock(time.Now())
 	tries := 0
-	c := watching(func(_ controllers.View, keys []controllers.Key) (out controllers.Outcome) {
+	c := watching(func(_ reconcile.View, keys []reconcile.Key) (out reconcile.Outcome) {
 		for _, k := range keys {
 			tries++
 			out.Writes = append(out.Writes, mutate(k, func(*corev1.ConfigMap) error { return errors.New("not yet") }))
 		}
 		return out
 	})
-	r, err := controllers.NewRunner(controllers.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
-		Controllers: []controllers.Controller{c}, Clock: clock, Logger: controllertest.Quiet(), Parallel: 1})
+	r, err := reconcile.NewRunner(reconcile.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
+		Controllers: []reconcile.Controller{c}, Clock: clock, Logger: controllertest.Quiet(), Parallel: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	e.Create(controllers.ConfigMaps, fixture.ConfigMap("c"))
+	e.Create(reconcile.ConfigMaps, fixture.ConfigMap("c"))
 	for i, wait := range []time.Duration{0, 5 * time.Millisecond, 10 * time.Millisecond, 20 * time.Millisecond} {
 		if wait > 0 {
 			clock.Step(wait - time.Millisecond)
@@ -104,27 +104,27 @@ func TestAStepOrAMutationMayPanic(t *testing.T) {
 	e := controllertest.New(t)
 	calm := 0
 	r := e.Runner(1,
-		watching(func(_ controllers.View, keys []controllers.Key) (out controllers.Outcome) {
+		watching(func(_ reconcile.View, keys []reconcile.Key) (out reconcile.Outcome) {
 			for _, k := range keys {
 				out.Writes = append(out.Writes, mutate(k, func(*corev1.ConfigMap) error { panic("in a mutation") }))
 			}
 			return out
 		}),
-		controllers.Controller{
+		reconcile.Controller{
 			Name: "calm",
-			Keys: map[controllers.Resource]controllers.KeysFunc{controllers.ConfigMaps: func(_ controllers.View, c controllers.Object) []controllers.Key {
-				if c.Now != nil && controllers.NameKey(c.Now).Name == "bad" {
+			Keys: map[reconcile.Resource]reconcile.KeysFunc{reconcile.ConfigMaps: func(_ reconcile.View, c reconcile.Object) []reconcile.Key {
+				if c.Now != nil && reconcile.NameKey(c.Now).Name == "bad" {
 					panic("over a change")
 				}
-				return []controllers.Key{controllers.NameKey(c.Current())}
+				return []reconcile.Key{reconcile.NameKey(c.Current())}
 			}},
-			Step: func(_ controllers.View, keys []controllers.Key) controllers.Outcome {
+			Step: func(_ reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 				calm += len(keys)
-				return controllers.Outcome{}
+				return reconcile.Outcome{}
 			},
 		})
-	e.Create(controllers.ConfigMaps, fixture.ConfigMap("bad"))
-	e.Create(controllers.ConfigMaps, fixture.ConfigMap("good"))
+	e.Create(reconcile.ConfigMaps, fixture.ConfigMap("bad"))
+	e.Create(reconcile.ConfigMaps, fixture.ConfigMap("good"))
 	_ = r.RunUntilQuiet(t.Context()) // the failing key keeps coming back
 	if calm != 1 {
 		t.Errorf("the other controller saw %d keys, want the good one", calm)
@@ -136,7 +136,7 @@ func TestCausesLeadBackToTheUser(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, fixture.Controllers(1)...)
 	fixture.Run(t, r)
-	e.Create(controllers.Deployments, fixture.Deployment("web", 1))
+	e.Create(reconcile.Deployments, fixture.Deployment("web", 1))
 	fixture.Run(t, r)
 	var chain []string
 	err := e.Store.Reader().Select(&chain, `
@@ -159,7 +159,7 @@ func TestCausesLeadBackToTheUser(t *testing.T) {
 func TestAPanicCostsItsOwnKeyOnly(t *testing.T) {
 	e := controllertest.New(t)
 	served := map[string]int{}
-	r := e.Runner(1, watching(func(_ controllers.View, keys []controllers.Key) controllers.Outcome {
+	r := e.Runner(1, watching(func(_ reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 		for _, k := range keys {
 			if k.Name == "bad" {
 				panic("over a key")
@@ -168,10 +168,10 @@ func TestAPanicCostsItsOwnKeyOnly(t *testing.T) {
 		for _, k := range keys {
 			served[k.Name]++
 		}
-		return controllers.Outcome{}
+		return reconcile.Outcome{}
 	}))
 	for _, name := range []string{"a", "b", "bad", "c", "d"} {
-		e.Create(controllers.ConfigMaps, fixture.ConfigMap(name))
+		e.Create(reconcile.ConfigMaps, fixture.ConfigMap(name))
 	}
 	if err := r.RunUntilQuiet(t.Context()); err == nil {
 		t.Error("the panic is not told")
@@ -187,7 +187,7 @@ func TestAPanicCostsItsOwnKeyOnly(t *testing.T) {
 func TestAHangingWriteHoldsNoOtherController(t *testing.T) {
 	e := controllertest.New(t)
 	hang, done := make(chan struct{}), make(chan struct{})
-	stuck := watching(func(_ controllers.View, keys []controllers.Key) (out controllers.Outcome) {
+	stuck := watching(func(_ reconcile.View, keys []reconcile.Key) (out reconcile.Outcome) {
 		for _, k := range keys {
 			out.Writes = append(out.Writes, mutate(k, func(*corev1.ConfigMap) error {
 				<-hang
@@ -196,7 +196,7 @@ func TestAHangingWriteHoldsNoOtherController(t *testing.T) {
 		}
 		return out
 	})
-	free := watching(func(_ controllers.View, keys []controllers.Key) (out controllers.Outcome) {
+	free := watching(func(_ reconcile.View, keys []reconcile.Key) (out reconcile.Outcome) {
 		for _, k := range keys {
 			out.Writes = append(out.Writes, mutate(k, func(*corev1.ConfigMap) error {
 				done <- struct{}{}
@@ -208,7 +208,7 @@ func TestAHangingWriteHoldsNoOtherController(t *testing.T) {
 	free.Name = "free"
 	r := e.Runner(2, stuck, free)
 	for _, name := range []string{"a", "b", "c"} {
-		e.Create(controllers.ConfigMaps, fixture.ConfigMap(name))
+		e.Create(reconcile.ConfigMaps, fixture.ConfigMap(name))
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

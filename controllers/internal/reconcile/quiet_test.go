@@ -8,9 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // However fast the clock is moved, what was due is done first: a heartbeat each ten seconds is never missed by who looks each three.
@@ -19,21 +19,21 @@ func TestTimeGoesOnWhenNothingIsLeftToDo(t *testing.T) {
 	began := time.Date(2028, 2, 29, 23, 0, 0, 0, time.UTC)
 	clock := clocktesting.NewFakeClock(began)
 	heart := fixture.ConfigMap("heart")
-	e.Create(controllers.ConfigMaps, heart)
+	e.Create(reconcile.ConfigMaps, heart)
 	beats, looks := 0, 0
-	runner, err := controllers.NewRunner(controllers.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
-		Clock: clock, Logger: controllertest.Quiet(), Controllers: []controllers.Controller{
-			{Name: "heart", Every: 10 * time.Second, Step: func(v controllers.View, _ []controllers.Key) (out controllers.Outcome) {
+	runner, err := reconcile.NewRunner(reconcile.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
+		Clock: clock, Logger: controllertest.Quiet(), Controllers: []reconcile.Controller{
+			{Name: "heart", Every: 10 * time.Second, Step: func(v reconcile.View, _ []reconcile.Key) (out reconcile.Outcome) {
 				beats++
-				out.Writes = append(out.Writes, mutate(controllers.NameKey(heart), func(now *corev1.ConfigMap) error {
+				out.Writes = append(out.Writes, mutate(reconcile.NameKey(heart), func(now *corev1.ConfigMap) error {
 					now.Data = map[string]string{"at": v.Now().Format(time.RFC3339)}
 					return nil
 				}))
 				return out
 			}},
-			{Name: "doctor", Every: 3 * time.Second, Step: func(v controllers.View, _ []controllers.Key) (out controllers.Outcome) {
+			{Name: "doctor", Every: 3 * time.Second, Step: func(v reconcile.View, _ []reconcile.Key) (out reconcile.Outcome) {
 				looks++
-				at, err := time.Parse(time.RFC3339, v.Get(controllers.ConfigMaps, "default", "heart").(*corev1.ConfigMap).Data["at"])
+				at, err := time.Parse(time.RFC3339, v.Get(reconcile.ConfigMaps, "default", "heart").(*corev1.ConfigMap).Data["at"])
 				if silence := v.Now().Sub(at); looks > 1 && (err != nil || silence > 10*time.Second) {
 					t.Errorf("no heartbeat for %s at %s", silence, v.Now())
 				}

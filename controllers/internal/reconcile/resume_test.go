@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"testing"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // kuberow controllers start writes no revision, so it waits for one that has settled long ago, or does not exist.
@@ -32,7 +32,7 @@ func TestSettledWaitsForAResumedController(t *testing.T) {
 		settle(e.Store.Revision())
 		r.Stop([]string{"deployment-controller"})
 		name := fmt.Sprint("web", i)
-		settle(revisionOf(t, e.Create(controllers.Deployments, fixture.Deployment(name, 0))))
+		settle(revisionOf(t, e.Create(reconcile.Deployments, fixture.Deployment(name, 0))))
 		r.Stop(nil)
 		settle(revision)
 		const sets = `SELECT count(*) FROM live WHERE resource = 'replicasets' AND name GLOB ?`

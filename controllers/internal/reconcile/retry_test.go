@@ -11,18 +11,20 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
+	"kuberow/controllers/internal/auth"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
+	"kuberow/controllers/internal/replicaset"
 )
 
 // runWithoutBackoff starts the controllers on a clock that stands still, so that no back-off ever ends. The returned
 // function waits for every write so far, with Settled or with Quiet.
-func runWithoutBackoff(t *testing.T, e *controllertest.Env, method string) (runner *controllers.Runner, settle func()) {
+func runWithoutBackoff(t *testing.T, e *controllertest.Env, method string) (runner *reconcile.Runner, settle func()) {
 	t.Helper()
-	runner, err := controllers.NewRunner(controllers.Config{
+	runner, err := reconcile.NewRunner(reconcile.Config{
 		Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
-		Controllers: []controllers.Controller{controllers.ReplicaSet(), controllers.ServiceAccountDefault()},
+		Controllers: []reconcile.Controller{replicaset.New(), auth.ServiceAccountDefault()},
 		Clock:       clocktesting.NewFakeClock(time.Now()), Logger: controllertest.Quiet(),
 	})
 	if err != nil {
@@ -59,12 +61,12 @@ func TestARefusalSettlesUntilItsCauseIsGone(t *testing.T) {
 			_, settle := runWithoutBackoff(t, e, method)
 			web := fixture.ReplicaSet(3, withContainer)
 			web.Spec.Template.Spec.ServiceAccountName = "robot"
-			e.Create(controllers.ReplicaSets, web)
+			e.Create(reconcile.ReplicaSets, web)
 			settle()
 			if n := countOf(t, e, countPods); n != 0 {
 				t.Fatalf("%d pods exist without their ServiceAccount", n)
 			}
-			e.Create(controllers.ServiceAccounts, &corev1.ServiceAccount{
+			e.Create(reconcile.ServiceAccounts, &corev1.ServiceAccount{
 				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "robot"},
 			})
 			settle()
@@ -81,10 +83,10 @@ func TestAnEarlyRetryLeavesNoTrace(t *testing.T) {
 	settle()
 	web := fixture.ReplicaSet(1, withContainer)
 	web.Spec.Template.Spec.ServiceAccountName = "robot"
-	e.Create(controllers.ReplicaSets, web)
+	e.Create(reconcile.ReplicaSets, web)
 	settle()
 	for _, name := range []string{"a", "b", "c"} {
-		created := revisionOf(t, e.Create(controllers.ConfigMaps, fixture.ConfigMap(name)))
+		created := revisionOf(t, e.Create(reconcile.ConfigMaps, fixture.ConfigMap(name)))
 		settle()
 		if n := e.Store.Revision() - created; n != 0 {
 			t.Errorf("waiting for an unrelated write added %d revisions", n)
@@ -95,11 +97,11 @@ func TestAnEarlyRetryLeavesNoTrace(t *testing.T) {
 func TestSettledWaitsForALateDefaultServiceAccount(t *testing.T) {
 	e := controllertest.New(t)
 	runner, settle := runWithoutBackoff(t, e, "Settled")
-	runner.Stop([]string{controllers.ServiceAccountDefault().Name})
-	e.Create(controllers.Namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "new"}})
+	runner.Stop([]string{auth.ServiceAccountDefault().Name})
+	e.Create(reconcile.Namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "new"}})
 	web := fixture.ReplicaSet(3, withContainer)
 	web.Namespace = "new"
-	e.Create(controllers.ReplicaSets, web)
+	e.Create(reconcile.ReplicaSets, web)
 	settle()
 	runner.Stop(nil)
 	settle()
@@ -114,10 +116,10 @@ func TestBackOffEndsEarlyRetries(t *testing.T) {
 	settle()
 	web := fixture.ReplicaSet(1, withContainer)
 	web.Spec.Template.Spec.ServiceAccountName = "robot"
-	e.Create(controllers.ReplicaSets, web)
+	e.Create(reconcile.ReplicaSets, web)
 	settle()
 	runner.BackOff()
-	e.Create(controllers.ServiceAccounts, &corev1.ServiceAccount{
+	e.Create(reconcile.ServiceAccounts, &corev1.ServiceAccount{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "robot"},
 	})
 	settle()

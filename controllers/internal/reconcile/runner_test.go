@@ -11,23 +11,23 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 func TestDeploymentRollsOutAndBack(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, fixture.Controllers(2)...)
-	e.Create(controllers.Deployments, fixture.Deployment("web", 3))
+	e.Create(reconcile.Deployments, fixture.Deployment("web", 3))
 	fixture.Run(t, r)
 	check := func(revision string, sizes map[string]int32) {
 		t.Helper()
-		d := controllertest.Get[*appsv1.Deployment](e, controllers.Deployments, "default", "web")
+		d := controllertest.Get[*appsv1.Deployment](e, reconcile.Deployments, "default", "web")
 		if d.Status.ReadyReplicas != 3 || d.Status.UpdatedReplicas != 3 || d.Status.Replicas != 3 || d.Annotations["deployment.kubernetes.io/revision"] != revision {
 			t.Fatalf("at revision %s: annotations %v, status %+v", revision, d.Annotations, d.Status)
 		}
-		for _, rs := range controllertest.List[*appsv1.ReplicaSet](e, controllers.ReplicaSets, "default") {
+		for _, rs := range controllertest.List[*appsv1.ReplicaSet](e, reconcile.ReplicaSets, "default") {
 			if want, ok := sizes[rs.Name]; !ok || *rs.Spec.Replicas != want || rs.Status.ReadyReplicas != want {
 				t.Errorf("%s: has %d (%d ready), want %d", rs.Name, *rs.Spec.Replicas, rs.Status.ReadyReplicas, want)
 			}
@@ -35,7 +35,7 @@ func TestDeploymentRollsOutAndBack(t *testing.T) {
 	}
 	check("1", map[string]int32{"web-bfbd49cc7": 3})
 	image := func(name string) {
-		e.Mutate(controllers.Deployments, "default", "web", "", func(obj runtime.Object) {
+		e.Mutate(reconcile.Deployments, "default", "web", "", func(obj runtime.Object) {
 			obj.(*appsv1.Deployment).Spec.Template.Spec.Containers[0].Image = name
 		})
 		fixture.Run(t, r)
@@ -44,7 +44,7 @@ func TestDeploymentRollsOutAndBack(t *testing.T) {
 	check("2", map[string]int32{"web-bfbd49cc7": 0, "web-664bbf55cb": 3})
 	image("nginx:1")
 	check("3", map[string]int32{"web-bfbd49cc7": 3, "web-664bbf55cb": 0})
-	rs := controllertest.Get[*appsv1.ReplicaSet](e, controllers.ReplicaSets, "default", "web-bfbd49cc7")
+	rs := controllertest.Get[*appsv1.ReplicaSet](e, reconcile.ReplicaSets, "default", "web-bfbd49cc7")
 	if got := rs.Annotations["deployment.kubernetes.io/revision-history"]; got != "1" {
 		t.Errorf("revision history: got %q, want 1", got)
 	}
@@ -61,9 +61,9 @@ func TestThousandReplicas(t *testing.T) {
 	done := make(chan error, 1)
 	go func() { done <- r.Run(ctx) }()
 	began := time.Now()
-	e.Create(controllers.Deployments, fixture.Deployment("web", 1000))
+	e.Create(reconcile.Deployments, fixture.Deployment("web", 1000))
 	for {
-		d := controllertest.Get[*appsv1.Deployment](e, controllers.Deployments, "default", "web")
+		d := controllertest.Get[*appsv1.Deployment](e, reconcile.Deployments, "default", "web")
 		if d.Status.ReadyReplicas == 1000 {
 			break
 		}
@@ -75,7 +75,7 @@ func TestThousandReplicas(t *testing.T) {
 	cancel()
 	<-done
 	perNode := map[string]int{}
-	for _, p := range controllertest.List[*corev1.Pod](e, controllers.Pods, "default") {
+	for _, p := range controllertest.List[*corev1.Pod](e, reconcile.Pods, "default") {
 		perNode[p.Spec.NodeName]++
 	}
 	for i := range 10 {
@@ -89,7 +89,7 @@ func TestThousandReplicas(t *testing.T) {
 func TestControllersShareAFieldManager(t *testing.T) {
 	e := controllertest.New(t)
 	r := e.Runner(1, fixture.Controllers(1)...)
-	e.Create(controllers.Deployments, fixture.Deployment("web", 1))
+	e.Create(reconcile.Deployments, fixture.Deployment("web", 1))
 	fixture.Run(t, r)
 	for key, want := range map[string][]string{
 		"/registry/replicasets/default/": {"kube-controller-manager"},

@@ -12,9 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"kuberow/controllers"
 	"kuberow/controllers/controllertest"
 	"kuberow/controllers/internal/fixture"
+	"kuberow/controllers/internal/reconcile"
 )
 
 // When a Deployment has settled, all that it began is there: no write with its origin comes after, though the
@@ -27,8 +27,8 @@ func TestSettledMeansThatNothingIsLeft(t *testing.T) {
 	go func() { done <- r.Run(ctx) }()
 	defer func() { cancel(); <-done }()
 	for _, name := range []string{"a", "b", "c", "d"} {
-		revision := revisionOf(t, e.Create(controllers.Deployments, fixture.Deployment(name, 10)))
-		e.Create(controllers.Deployments, fixture.Deployment(name+"-other", 20))
+		revision := revisionOf(t, e.Create(reconcile.Deployments, fixture.Deployment(name, 10)))
+		e.Create(reconcile.Deployments, fixture.Deployment(name+"-other", 20))
 		wait, stop := context.WithTimeout(ctx, fixture.Timeout)
 		if err := r.Settled(wait, revision); err != nil {
 			t.Fatalf("wait for %s: %v", name, err)
@@ -56,17 +56,17 @@ func TestSettledMeansThatNothingIsLeft(t *testing.T) {
 
 func TestSettledWaitsForAWokenStep(t *testing.T) {
 	e := controllertest.New(t)
-	revision := revisionOf(t, e.Create(controllers.ConfigMaps, fixture.ConfigMap("c")))
-	var r *controllers.Runner
+	revision := revisionOf(t, e.Create(reconcile.ConfigMaps, fixture.ConfigMap("c")))
+	var r *reconcile.Runner
 	var duringStep error
-	r = e.Runner(1, watching(func(controllers.View, []controllers.Key) (out controllers.Outcome) {
+	r = e.Runner(1, watching(func(reconcile.View, []reconcile.Key) (out reconcile.Outcome) {
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		defer cancel()
 		duringStep = r.Settled(ctx, revision)
 		return out
 	}))
 	fixture.Run(t, r)
-	r.Wake("test", controllers.Key{Namespace: "default", Name: "c"})
+	r.Wake("test", reconcile.Key{Namespace: "default", Name: "c"})
 	fixture.Run(t, r)
 	if duringStep == nil {
 		t.Error("Settled returned while the step was running")
@@ -111,8 +111,8 @@ func TestForegroundDeletionIsOneRipple(t *testing.T) {
 	for _, origin := range nodes {
 		settle(origin)
 	}
-	settle(revisionOf(t, e.Create(controllers.Deployments, fixture.Deployment("web", 3))))
-	e.Delete(controllers.Deployments, "default", "web", "Foreground")
+	settle(revisionOf(t, e.Create(reconcile.Deployments, fixture.Deployment("web", 3))))
+	e.Delete(reconcile.Deployments, "default", "web", "Foreground")
 	asked := countOf(t, e, `SELECT min(revision) FROM request WHERE key = '/registry/deployments/default/web' AND verb = 'delete'`)
 	settle(asked)
 	if n := countOf(t, e, `SELECT count(*) FROM live WHERE resource IN ('deployments', 'replicasets', 'pods')`); n != 0 {
@@ -127,13 +127,13 @@ func TestForegroundDeletionIsOneRipple(t *testing.T) {
 func TestTimersGoBackToTheirObject(t *testing.T) {
 	e := controllertest.New(t)
 	clock := clocktesting.NewFakeClock(time.Now())
-	r, err := controllers.NewRunner(controllers.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
+	r, err := reconcile.NewRunner(reconcile.Config{Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
 		Objects: e.REST.Objects(), Controllers: fixture.Controllers(1), Logger: controllertest.Quiet(), Parallel: 1, Clock: clock})
 	if err != nil {
 		t.Fatal(err)
 	}
 	fixture.Run(t, r)
-	began := revisionOf(t, e.Create(controllers.CronJobs, &batchv1.CronJob{
+	began := revisionOf(t, e.Create(reconcile.CronJobs, &batchv1.CronJob{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "batch/v1", Kind: "CronJob"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "tick"},
 		Spec:       batchv1.CronJobSpec{Schedule: "* * * * *", JobTemplate: batchv1.JobTemplateSpec{Spec: fixture.Job("x", 1, 1).Spec}},
@@ -154,7 +154,7 @@ func TestTimersGoBackToTheirObject(t *testing.T) {
 	if cause, origin, step := newest(); cause != began || origin != began || step != 1 {
 		t.Errorf("after 8 minutes the newest Job has cause %d, origin %d and step %d, want %d, %d and 1", cause, origin, step, began, began)
 	}
-	e.Mutate(controllers.CronJobs, "default", "tick", "", func(obj runtime.Object) {
+	e.Mutate(reconcile.CronJobs, "default", "tick", "", func(obj runtime.Object) {
 		obj.(*batchv1.CronJob).Spec.Schedule = "*/2 * * * *"
 	})
 	for range 8 {
@@ -213,7 +213,7 @@ func TestAStoppedControllerCatchesUp(t *testing.T) {
 		return countOf(t, e, `SELECT count(*) FROM field WHERE name = 'spec.nodeName' AND value <> '' AND key LIKE '/registry/pods/%'`)
 	}
 	r.Stop([]string{"default-scheduler"})
-	revision := revisionOf(t, e.Create(controllers.Deployments, fixture.Deployment("web", 3)))
+	revision := revisionOf(t, e.Create(reconcile.Deployments, fixture.Deployment("web", 3)))
 	settle(revision)
 	if n := placed(); n != 0 {
 		t.Errorf("%d pods have a node without a scheduler", n)
