@@ -58,7 +58,7 @@ func capabilities(c *corev1.Capabilities) (add, drop []string) {
 	return add, drop
 }
 
-func capabilityName[Name ~string](name Name) string {
+func capabilityName(name corev1.Capability) string {
 	return strings.TrimPrefix(strings.ToUpper(string(name)), "CAP_")
 }
 

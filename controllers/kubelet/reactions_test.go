@@ -214,7 +214,7 @@ func TestPodWithoutAnAttemptGetsANewSandbox(t *testing.T) {
 func TestContainerRestartsWithoutItsRuntimeClass(t *testing.T) {
 	observe(t, "", "", func(o *observed) {
 		o.change("spec: {runtimeClassName: deleted}")
-		o.rebootOn(inspectingRuntime{limitedRuntime: limitedRuntime{fakeRuntime: o.engine.fakeRuntime}})
+		o.rebootOn(o.engine)
 		o.expect("")
 		o.engine.exit(o.t, "p", "c", 1)
 		o.expect("start c")

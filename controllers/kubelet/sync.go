@@ -77,7 +77,6 @@ func (k *Kubelet) bringUp(ctx context.Context, w *worker) {
 	case !admitted:
 		return
 	}
-	k.reviewAdopted(ctx, w)
 	k.allocate(ctx, w)
 	mountErr := k.mountVolumes(ctx, w)
 	k.driver.resumeSuspended(ctx, w, mountErr)

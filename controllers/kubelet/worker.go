@@ -28,7 +28,6 @@ type worker struct {
 	driver driver
 
 	certificates map[string]*podCertificate // by volume/path; only sync uses it
-	reviewed     bool                       // by reviewAdopted; only sync uses it
 
 	unfinished *plan // the rest of a plan that waits for a hook or a stop; only sync uses it
 

@@ -78,11 +78,8 @@ func rulesOf(column func(row) support) (rules []rule) {
 	return rules
 }
 
-// NotApplied is the reason of the event for a setting that a container runs without.
-const NotApplied = "NotApplied"
-
 // Docker returns the checks for a container engine.
-func Docker(gaps Gaps) Runtime { return Runtime{rules: dockerRules, warning: NotApplied, gaps: gaps} }
+func Docker(gaps Gaps) Runtime { return Runtime{rules: dockerRules, warning: "NotApplied", gaps: gaps} }
 
 // Simulated returns the checks for the simulator.
 func Simulated() Runtime { return Runtime{rules: simulatedRules, warning: "NotSimulated"} }

@@ -106,7 +106,7 @@ func (n *network) checkSandboxes(state agent.Network) error {
 		return err
 	}
 	defer own.Close()
-	if err := own.enter(func() error { return nil }); err != nil {
+	if err := own.checkAccess(); err != nil {
 		return err
 	}
 	if state.Node != nil { // a security module may hide other containers from the agent
@@ -133,7 +133,7 @@ func (n *network) openNode(node *agent.Process) error {
 	if err != nil {
 		return err
 	}
-	if err := ns.enter(n.forgetPredecessor); err != nil {
+	if err := ns.checkAccess(); err != nil {
 		return errors.Join(err, ns.Close())
 	}
 	n.node = ns

@@ -64,6 +64,11 @@ func openNamespace(p agent.Process) (*namespace, error) {
 	return &namespace{file}, nil
 }
 
+// checkAccess returns an error unless the agent can enter the namespace.
+func (ns *namespace) checkAccess() error {
+	return ns.enter(func() error { return nil })
+}
+
 // enter runs f in the namespace. Sockets that f opens stay there, whichever thread uses them later.
 func (ns *namespace) enter(f func() error) error {
 	return onDisposableThread(func() error {

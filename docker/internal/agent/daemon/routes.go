@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/vishvananda/netlink"
-
 	"kuberow/docker/internal/agent"
 )
 
@@ -36,7 +34,7 @@ func (n *network) ownsServiceRange() bool {
 // routeServices makes the Service range lead from the sandbox at addr to the agent. Within the subnet, ARP does so.
 func (n *network) routeServices(ns *namespace, addr netip.Addr) error {
 	if n.ownsServiceRange() {
-		return ns.enter(n.forgetPredecessor)
+		return ns.checkAccess()
 	}
 	return n.linkSandbox(ns, addr)
 }
@@ -48,20 +46,4 @@ func (n *network) dialPod(d agent.Dial) (net.Conn, error) {
 		d.Source = netip.Addr{}
 	}
 	return dial(d)
-}
-
-// forgetPredecessor deletes the current namespace's ARP entries for the agent's addresses. They may point to the
-// proxy container of an earlier release, which had another MAC address, and would take a minute to expire.
-func (n *network) forgetPredecessor() error {
-	neighbors, err := netlink.NeighList(0, netlink.FAMILY_V4)
-	if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) {
-		return fmt.Errorf("list ARP entries: %w", err)
-	}
-	for _, neighbor := range neighbors {
-		addr, _ := netip.AddrFromSlice(neighbor.IP.To4())
-		if addr == n.cluster.Agent || n.subnet.Contains(addr) && n.cluster.Model.Addresses.Services.Contains(addr) {
-			_ = netlink.NeighDel(&neighbor) // it may have just expired
-		}
-	}
-	return nil
 }
