@@ -165,26 +165,6 @@ type helperConn struct {
 
 func (c helperConn) Close() error { return c.helper.Close() }
 
-// DialStdio connects to a TCP address, prints "connected" on errOut, and then copies in both directions.
-func DialStdio(ctx context.Context, address string, in io.Reader, out, errOut io.Writer) error {
-	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", address)
-	if err != nil {
-		return fmt.Errorf("dial %s: %w", address, err)
-	}
-	defer conn.Close()
-	if _, err := io.WriteString(errOut, "connected\n"); err != nil {
-		return fmt.Errorf("confirm the connection: %w", err)
-	}
-	go func() {
-		io.Copy(conn, in)
-		conn.(*net.TCPConn).CloseWrite()
-	}()
-	if _, err := io.Copy(out, conn); err != nil {
-		return fmt.Errorf("copy from %s: %w", address, err)
-	}
-	return nil
-}
-
 // ListenAPI returns a listener for the connections that pods make to the endpoint of the kubernetes Service. They
 // arrive through the agent, so the address need not exist on this machine. TLS is left to the caller.
 func (r *Runtime) ListenAPI(endpoint netip.AddrPort) net.Listener {

@@ -42,10 +42,9 @@ func All() []*cobra.Command {
 	}
 }
 
-// ServerCommands returns serve and the hidden commands that its helper containers run. They are not part of [All],
-// because a program that calls [Run] may bring a serve command of its own.
+// ServerCommands returns serve. It is not part of [All], because a program that calls [Run] may bring its own.
 func ServerCommands() []*cobra.Command {
-	return []*cobra.Command{serve(), proxyCommand(), dialCommand()}
+	return []*cobra.Command{serve()}
 }
 
 func dataDir(c *cobra.Command, dir *string) {
