@@ -23,9 +23,8 @@ type Manual struct {
 	Pages  []*Page
 	Groups []Group
 
-	root    fs.FS
-	aliases map[string]place // by the name of a page that has moved
-	index   func() *index
+	root  fs.FS
+	index func() *index
 }
 
 var builtin = func() (*Manual, error) { return nil, errors.New("this program was built without the manual") }
@@ -61,7 +60,6 @@ func Load(root fs.FS) (*Manual, error) {
 		}
 		m.Pages = append(m.Pages, page)
 	}
-	m.resolveMoved()
 	if m.Page(indexPage) == nil {
 		return nil, fmt.Errorf("docs/%s.md is missing", indexPage)
 	}
@@ -96,13 +94,9 @@ func (m *Manual) MysteryDatabase() ([]byte, error) {
 
 // Page returns the page with a name such as sql or docs/sql.md, or nil.
 func (m *Manual) Page(name string) *Page {
-	name = plainName(name)
+	name = strings.TrimSuffix(strings.TrimPrefix(name, "docs/"), ".md")
 	if i := slices.IndexFunc(m.Pages, func(p *Page) bool { return strings.EqualFold(p.Name, name) }); i >= 0 {
 		return m.Pages[i]
 	}
-	return m.aliases[name].Page
-}
-
-func plainName(name string) string {
-	return strings.ToLower(strings.TrimSuffix(strings.TrimPrefix(name, "docs/"), ".md"))
+	return nil
 }

@@ -69,12 +69,6 @@ func (m *Manual) Site(edition Edition) (map[string][]byte, error) {
 			return nil, fmt.Errorf("render %s: %w", p.path, err)
 		}
 	}
-	// A static site cannot redirect without losing a link's anchor, so an alias is a copy.
-	// A browser scrolls to the section with autofocus, unless the link has an anchor.
-	for name, to := range m.aliases {
-		id := fmt.Sprintf(" id=%q", to.Anchor)
-		site[name+".html"] = bytes.Replace(site[to.Page.File()], []byte(id), []byte(id+` tabindex="-1" autofocus`), 1)
-	}
 	return site, nil
 }
 
@@ -85,7 +79,6 @@ type pageData struct {
 	OpenGroup    int
 	Body         template.HTML // goldmark escapes text and omits raw HTML
 	Next         *Entry
-	Moved        []movedSection
 	Runnable     bool
 	Mystery      bool
 	Timeline     string
@@ -103,7 +96,6 @@ func (m *Manual) render(layout *template.Template, p *Page, edition Edition) ([]
 	}
 	data := pageData{Page: p, Groups: m.Groups, Runnable: len(edition.Databases[p.Name]) > 0}
 	data.OpenGroup = max(0, slices.IndexFunc(m.Groups, func(g Group) bool { return g.Has(p) }))
-	data.Moved = m.movedFrom(p)
 	data.Mystery = p.Name == book.Mystery
 	data.Timeline = edition.Timelines[p.Name]
 	data.PreviewImage = previewImage

@@ -62,20 +62,17 @@ func (m *Manual) Matches(query string, on screen.Screen) string {
 	return b.String() + "\n" + m.sectionText(page, anchor, on)
 }
 
-// SectionText lays out the section that a page's name and a heading identify, as in "sql joins" or "sql#joins", or
-// that a page has become. It returns "" if there is none.
+// SectionText lays out the section that a page's name and a heading identify, as in "sql joins" or "sql#joins".
+// It returns "" if there is none.
 func (m *Manual) SectionText(topic string, on screen.Screen) string {
 	name, heading, _ := strings.Cut(strings.Replace(topic, "#", " ", 1), " ")
 	p := m.Page(name)
 	if p == nil {
 		return ""
 	}
-	anchor := cmp.Or(newAnchor(heading, map[string]bool{}), m.aliases[plainName(name)].Anchor)
+	anchor := newAnchor(heading, map[string]bool{})
 	if slices.ContainsFunc(p.forTerminal().Sections, func(s Section) bool { return s.Anchor == anchor }) {
 		return m.sectionText(p, anchor, on)
-	}
-	if to := m.placeOf(movedSections[p.Name][anchor]); to.Page != nil {
-		return m.sectionText(to.Page, to.Anchor, on)
 	}
 	return ""
 }

@@ -1,4 +1,4 @@
-# Kubernetes in twelve weeks. "kuberow docs class-schedule" describes this file.
+# Kubernetes in twelve weeks. "kuberow docs class-reference schedule files" describes this file.
 # Numbers are lessons, and names are labs. For a free week, insert a line such as "- break: Holidays".
 opens: day 1 00:00
 due: day 7 23:59

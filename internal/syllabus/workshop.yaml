@@ -1,4 +1,4 @@
-# Kubernetes in one day. "kuberow docs class-schedule" describes this file.
+# Kubernetes in one day. "kuberow docs class-reference schedule files" describes this file.
 # All sessions are on the day of the start. Numbers are lessons, and names are labs.
 due: never
 
