@@ -61,7 +61,11 @@ func builtIn(ctx context.Context, name exercise.Name) (*assignment, error) {
 
 // parseAssignment accepts the name of a built-in exercise, a folder, an archive or the URL of a Git repository.
 func parseAssignment(ctx context.Context, text string) (*assignment, error) {
-	if name, ok := exercise.NameToHost(ctx, text); ok {
+	name, ok, err := exercise.BuiltInName(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	if ok {
 		return builtIn(ctx, name)
 	}
 	a, err := fromSource(ctx, text)

@@ -72,11 +72,16 @@ func TestOwnLessonMayHaveABuiltInName(t *testing.T) {
 	check(t, lesson.Create("4"))
 	check(t, os.Mkdir("lesson-5", 0o700)) // for submissions
 	var got []string
-	for _, a := range newHub(t, "lesson-3", "4", "lesson-5").assignments[1:] {
+	for _, a := range newHub(t, "./lesson-3", "lesson-4", "lesson-5").assignments[1:] {
 		got = append(got, fmt.Sprint(a.Name, " own=", a.Source != nil))
 	}
 	if want := "[lesson-3 own=true 4 own=false 5 own=false]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
+	}
+	for _, text := range []string{"lesson-3", "4"} {
+		if _, err := parseAssignment(t.Context(), text); !strings.Contains(fmt.Sprint(err), "write ./"+text) {
+			t.Errorf("%s could be either lesson, but the error is %v", text, err)
+		}
 	}
 }
 

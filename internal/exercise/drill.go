@@ -34,20 +34,20 @@ const (
 )
 
 // parse accepts drill:SEED, drill-SEED and drill-SEED-faults-N.
-func (l drillLevel) parse(text string) (string, spelling) {
+func (l drillLevel) parse(text string) (string, bool) {
 	if seed, ok := strings.CutPrefix(text, string(l.name)+":"); ok {
-		return seed, short
+		return seed, true
 	}
 	rest, ok := strings.CutPrefix(text, string(l.name)+"-")
 	isPath := strings.ContainsAny(text, `/\`) || archive.HasExtension(text)
 	if !ok || isPath {
-		return "", notAName
+		return "", false
 	}
 	seed, faults := cutFaults(rest, faultsInName)
 	if faults == 0 {
-		return seed, long
+		return seed, true
 	}
-	return fmt.Sprint(seed, faultsInID, faults), long
+	return fmt.Sprint(seed, faultsInID, faults), true
 }
 
 // cutFaults returns 0 faults, which leaves their number to the seed, unless text ends with a valid one.

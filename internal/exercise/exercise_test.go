@@ -60,8 +60,8 @@ func TestEverySpellingHasOneName(t *testing.T) {
 		{"drill:a.zip", Name{"drill", "a.zip"}, "drill-a.zip"},
 	} {
 		for text := range strings.FieldsSeq(c.spellings) {
-			if name, ok := NameToHost(t.Context(), text); !ok || name != c.stored {
-				t.Errorf("the hub takes %s for %v, want %v", text, name, c.stored)
+			if name, ok, err := BuiltInName(t.Context(), text); !ok || name != c.stored {
+				t.Errorf("the hub takes %s for %v, want %v: %v", text, name, c.stored, err)
 			}
 			e, err := OpenToGrade(t.Context(), text)
 			check(t, err)
@@ -131,6 +131,15 @@ var folders = map[string]func(t *testing.T, path string){
 		write(t, path+"/task.md", "# Task")
 		write(t, path+"/lab.yaml", "typo: 1")
 	},
+	"scenario": func(t *testing.T, path string) {
+		write(t, path+"/index.json", `{"title": "Kiosk", "details": {"steps": [{"text": "step.md"}]},
+			"backend": {"imageid": "kubernetes-kubeadm-1node"}}`)
+		write(t, path+"/step.md", "Open the kiosk.")
+	},
+	"indexed submissions": func(t *testing.T, path string) {
+		write(t, path+"/ada.handin", "")
+		write(t, path+"/index.json", `["ada.handin"]`)
+	},
 	"many submissions": func(t *testing.T, path string) {
 		for i := range 1001 { // more than a lab may have
 			write(t, fmt.Sprint(path, "/", i, ".handin"), "")
@@ -146,65 +155,64 @@ var folders = map[string]func(t *testing.T, path string){
 	},
 }
 
-// Wherever d4a9d98 accepted the argument, the table has its choice.
 func TestNameThatIsAlsoAPath(t *testing.T) {
-	const name, path = "name", "path"
+	const name, path, both = "name", "path", "is both a built-in name and a path"
 	for _, c := range []struct {
 		text, holds string
-		hub, grader string // name, path or the grader's error
+		want        string // name, path or the grader's error
 	}{
-		{"repair", "lab", name, name},
-		{"ckad", "lab", path, path},
-		{"ckad", "lesson", path, path},
-		{"ckad", "broken lab", path, "lab.yaml"},
-		{"ckad", "submissions", name, name},
-		{"19", "lesson", name, path},
-		{"19", "lab", name, path},
-		{"19", "submissions", name, name},
-		{"19", "broken lab", name, "lab.yaml"},
-		{"lesson-19", "lesson", path, path},
-		{"lesson-19", "lesson with task.md", path, path},
-		{"lesson-19", "submissions", name, name},
-		{"lesson-19", "many submissions", name, name},
-		{"lesson-19", "text file", name, name},
-		{"lesson-19", "broken lesson", path, "lesson.yaml"},
-		{"lesson-19", "nested lesson", path, name},
-		{"drill-7", "lab", path, path},
-		{"drill-7", "submissions", name, name},
-		{"drill-7", "packed lab", path, "no grade.sql"},
-		{"drill-7", "broken lab", path, name},
-		{"drill-7", "zipped lesson", path, name},
-		{"drill-7.zip", "zipped lesson", path, path},
-		{"drill-7.tar", "text file", path, "not a valid zip or tar"},
-		{"week", "text file", path, "week is not a folder, an archive"},
-		{"week", "submissions", path, "week is not an exercise"},
-		{"week", "broken lesson", path, "lesson.yaml"},
+		{"repair", "lab", both},
+		{"./repair", "lab", path},
+		{"repair", "submissions", name},
+		{"ckad", "lab", both},
+		{"./ckad", "lab", path},
+		{"ckad", "lesson", both},
+		{"ckad", "scenario", both},
+		{"./ckad", "scenario", path},
+		{"ckad", "broken lab", both},
+		{"./ckad", "broken lab", "lab.yaml"},
+		{"ckad", "submissions", name},
+		{"ckad", "indexed submissions", name},
+		{"19", "lesson", both},
+		{"./19", "lesson", path},
+		{"19", "submissions", name},
+		{"./lesson-19", "lesson with task.md", path},
+		{"lesson-19", "many submissions", name},
+		{"lesson-19", "text file", name},
+		{"lesson-19", "broken lesson", both},
+		{"lesson-19", "nested lesson", both},
+		{"drill-7", "packed lab", both},
+		{"./drill-7", "packed lab", "no grade.sql"},
+		{"drill-7", "zipped lesson", both},
+		{"drill-7.zip", "zipped lesson", path},
+		{"drill-7.tar", "text file", "not a valid zip or tar"},
+		{"week", "lesson", path},
+		{"week", "text file", "week is not a folder, an archive"},
+		{"week", "submissions", "week is not an exercise"},
+		{"week", "broken lesson", "lesson.yaml"},
 	} {
 		t.Run(c.text+" holds "+c.holds, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			folders[c.holds](t, c.text)
-			hub := path
-			if _, ok := NameToHost(t.Context(), c.text); ok {
-				hub = name
-			}
-			if hub != c.hub {
-				t.Errorf("the hub takes the %s, want the %s", hub, c.hub)
+			_, builtIn, err := BuiltInName(t.Context(), c.text)
+			if builtIn != (c.want == name) || (err != nil) != (c.want == both) {
+				t.Errorf("BuiltInName returns %v, %v", builtIn, err)
 			}
 
 			e, err := OpenToGrade(t.Context(), c.text)
-			if wantsError := c.grader != name && c.grader != path; wantsError {
-				if !strings.Contains(fmt.Sprint(err), c.grader) {
-					t.Errorf("the grader returns %v, want an error with %s", err, c.grader)
+			if wantsError := c.want != name && c.want != path; wantsError {
+				if !strings.Contains(fmt.Sprint(err), c.want) {
+					t.Errorf("the grader returns %v, want an error with %s", err, c.want)
 				}
 				return
 			}
 			check(t, err)
-			grader := path
-			if builtIn, err := Parse(c.text); err == nil && e.Title() == open(t, builtIn).Title() {
-				grader = name
+			got := path
+			if parsed, err := Parse(filepath.Base(c.text)); err == nil && e.Title() == open(t, parsed).Title() {
+				got = name
 			}
-			if grader != c.grader {
-				t.Errorf("the grader takes the %s, want the %s", grader, c.grader)
+			if got != c.want {
+				t.Errorf("the grader takes the %s, want the %s", got, c.want)
 			}
 		})
 	}

@@ -19,8 +19,8 @@ var kinds = []kind{
 type kind struct {
 	name Kind
 
-	// parse returns the ID that a user's text stands for, or notAName. It reads no file, and leaves validation to open.
-	parse func(text string) (id string, form spelling)
+	// parse returns the ID that a user's text stands for, if any. It reads no file, and leaves validation to open.
+	parse func(text string) (id string, ok bool)
 	// usage describes what parse accepts, for the error about an unknown name.
 	usage string
 	// open returns a built-in exercise.

@@ -3,7 +3,6 @@ package exercise
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -28,20 +27,7 @@ var labs = kind{
 
 const taskFile = "task.md"
 
-var (
-	errPacked  = errors.New("no grade.sql; use the teacher's copy, because a packed lab omits it")
-	errHandout = errors.New("only the criteria that students get; use the teacher's copy")
-)
-
-func parseLab(text string) (string, spelling) {
-	if !slices.Contains(lab.Names(), text) {
-		return "", notAName
-	}
-	if lab.IsReserved(text) {
-		return text, reserved
-	}
-	return text, unreserved
-}
+func parseLab(text string) (string, bool) { return text, slices.Contains(lab.Names(), text) }
 
 func openLab(_ context.Context, name string) (Exercise, error) {
 	l, err := lab.OpenBuiltIn(name)
@@ -110,14 +96,14 @@ func (e labExercise) Grader() (*lab.Lab, error) {
 	if e.lab.CanGrade() {
 		return e.lab, nil
 	}
-	lacks := errPacked
+	lacks := "no grade.sql; use the teacher's copy, because a packed lab omits it"
 	if e.lab.Handout {
-		lacks = errHandout
+		lacks = "only the criteria that students get; use the teacher's copy"
 	}
 	if e.lab.Manifests {
-		return nil, fmt.Errorf("%s has %w; students run kuberow lab check LAB FOLDER", e.lab.Name, lacks)
+		return nil, fmt.Errorf("%s has %s; students run kuberow lab check LAB FOLDER", e.lab.Name, lacks)
 	}
-	return nil, fmt.Errorf("%s has %w", e.lab.Name, lacks)
+	return nil, fmt.Errorf("%s has %s", e.lab.Name, lacks)
 }
 
 // Handout omits the answers, as kuberow lab pack does.

@@ -25,17 +25,15 @@ var lessons = kind{
 var longLessonName = regexp.MustCompile(`^lesson-([0-9]+)$`)
 
 // parseLesson accepts 19 and lesson-19. The ID has no leading zeros, so that each lesson has one.
-func parseLesson(text string) (string, spelling) {
-	form := short
+func parseLesson(text string) (string, bool) {
 	if match := longLessonName.FindStringSubmatch(text); match != nil {
 		text = match[1]
-		form = long
 	}
 	number, err := strconv.Atoi(text)
 	if err != nil {
-		return "", notAName
+		return "", false
 	}
-	return strconv.Itoa(number), form
+	return strconv.Itoa(number), true
 }
 
 func openLesson(_ context.Context, number string) (Exercise, error) {

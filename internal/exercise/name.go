@@ -13,37 +13,26 @@ type Name struct {
 	ID   string // a lesson's number, a drill's seed, or the name of a lab or folder
 }
 
-// spelling is the form in which a name was written. It matters only if a path has the same name (resolve.go).
-type spelling int
-
-const (
-	notAName   spelling = iota
-	reserved            // repair: never taken for a path
-	unreserved          // ckad: a path that holds an exercise comes first
-	short               // 19, drill:7
-	long                // lesson-19, drill-7: as in submissions and their file names
-)
-
 // Parse returns the built-in exercise that text names in any spelling. It reads no file. [Open] reports whether the
 // exercise exists.
 func Parse(text string) (Name, error) {
-	name, form := parse(text)
-	if form == notAName {
+	name, ok := parse(text)
+	if !ok {
 		return Name{}, NotFound(text)
 	}
 	return name, nil
 }
 
-func parse(text string) (Name, spelling) {
+func parse(text string) (Name, bool) {
 	for _, k := range kinds {
 		if k.parse == nil {
 			continue
 		}
-		if id, form := k.parse(text); form != notAName {
-			return Name{k.name, id}, form
+		if id, ok := k.parse(text); ok {
+			return Name{k.name, id}, true
 		}
 	}
-	return Name{}, notAName
+	return Name{}, false
 }
 
 // NotFound returns the error for text that is neither a name nor a path.

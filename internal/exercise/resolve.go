@@ -16,17 +16,15 @@ import (
 	"kuberow/internal/scenario/format"
 )
 
-// An argument can be both a name and a path. The hub and the grader were released with different rules for that, and
-// each keeps its own, so that no command line changes its meaning. README.md has them as a table.
-
-// NameToHost returns the built-in exercise that an argument of kuberow class serve names. If it returns false, the
-// argument is a source for [DetectToHost].
-func NameToHost(ctx context.Context, text string) (Name, bool) {
-	name, form := parse(text)
-	if form == long || form == unreserved {
-		return name, !holdsExercise(ctx, text)
+// BuiltInName returns the built-in exercise that an argument names, or false if the argument is a path or a URL.
+// ./X is always a path. X alone is an error if it could mean either exercise, so that the wrong one is never graded.
+func BuiltInName(ctx context.Context, text string) (Name, bool, error) {
+	name, ok := parse(text)
+	if ok && holdsExercise(ctx, text) {
+		return Name{}, false, fmt.Errorf("%s is both a built-in name and a path that holds an exercise; "+
+			"write ./%[1]s for the path, or move it elsewhere to use the built-in exercise", text)
 	}
-	return name, form != notAName
+	return name, ok, nil
 }
 
 // DetectToHost reads a teacher's own exercise of any kind for the hub.
@@ -39,32 +37,18 @@ func OpenToGrade(ctx context.Context, text string) (Exercise, error) {
 	if _, dir := format.Split(text); dir != "." { // SOURCE#PATH
 		return loadScenario(ctx, text)
 	}
-	name, form := parse(text)
-	plainFile := isFile(text) && !archive.HasExtension(text)
-	if form == reserved || form != notAName && plainFile {
+	name, builtIn, err := BuiltInName(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	if builtIn {
 		return Open(ctx, name)
 	}
 	own, err := detect(ctx, text, labKind)
-	switch {
-	case err == nil:
-		return own, nil
-	case form == notAName && NamesNothing(text, err):
+	if NamesNothing(text, err) {
 		return nil, NotFound(archive.Redact(text))
-	case form == notAName:
-		return nil, err
 	}
-	// A path with that name may be the folder of submissions. If it is a broken exercise, the teacher meant that one.
-	if !holdsExercise(ctx, text) || form == long && wasSkipped(text, err) {
-		return Open(ctx, name)
-	}
-	return nil, err
-}
-
-// wasSkipped reports whether d4a9d98 graded the built-in exercise although a folder of its name failed with err.
-func wasSkipped(dir string, err error) bool {
-	incomplete := errors.Is(err, fs.ErrNotExist)
-	invalidLab := kindInFolder(dir) == labKind && !errors.Is(err, errPacked) && !errors.Is(err, errHandout)
-	return incomplete || invalidLab
+	return own, err
 }
 
 // NamesNothing reports whether reading a source failed with err because it is neither a path nor a Git URL.
@@ -128,35 +112,29 @@ func (noExerciseError) Unwrap() error { return fs.ErrNotExist }
 
 // holdsExercise reports whether a path is meant as an exercise, valid or not. A folder of submissions is not.
 func holdsExercise(ctx context.Context, source string) bool {
-	if !isFile(source) {
-		return kindInFolder(source) != ""
+	info, err := os.Stat(source)
+	if err != nil {
+		return false
 	}
-	if archive.HasExtension(source) {
-		return true
+	var files []string
+	if info.IsDir() {
+		top, _ := fs.Glob(os.DirFS(source), "*") // Glob fails only for an invalid pattern
+		nested, _ := fs.Glob(os.DirFS(source), "*/*")
+		files = slices.Concat(top, nested)
+	} else if folder, err := archive.Open(ctx, source, Markers()...); err == nil {
+		files = slices.Collect(maps.Keys(folder.Files))
 	}
-	folder, err := archive.Open(ctx, source, Markers()...)
-	return err == nil && markedKind(slices.Collect(maps.Keys(folder.Files))) != ""
-}
-
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && !info.IsDir()
-}
-
-// kindInFolder returns the kind whose marker is in a folder, or else in a folder directly inside it, or "".
-func kindInFolder(dir string) Kind {
-	top, _ := fs.Glob(os.DirFS(dir), "*") // Glob fails only for an invalid pattern
-	nested, _ := fs.Glob(os.DirFS(dir), "*/*")
-	return cmp.Or(markedKind(top), markedKind(nested))
-}
-
-func markedKind(files []string) Kind {
 	for _, k := range kinds {
 		isMarker := func(file string) bool { return strings.EqualFold(path.Base(file), k.marker) }
-		// A download of submissions can have an index.json, and has never hidden a name.
-		if k.name != scenarioKind && slices.ContainsFunc(files, isMarker) {
-			return k.name
+		if !slices.ContainsFunc(files, isMarker) {
+			continue
+		}
+		if k.name != scenarioKind {
+			return true
+		}
+		if _, err := k.load(ctx, source); err == nil { // a download of submissions can have an index.json too
+			return true
 		}
 	}
-	return ""
+	return false
 }
