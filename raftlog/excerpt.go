@@ -20,7 +20,9 @@ type Excerpt struct {
 
 	Overwritten []Gist `json:"overwritten"` // what stood where some of these are now
 
-	Schema int `json:"schema,omitempty"` // the member's schema version; 0 for versions before 4
+	// Schema is the member's schema version. In a rolling upgrade, a member of dc085d83 saves no volumes, logs or
+	// settings while a peer omits it.
+	Schema int `json:"schema,omitempty"`
 }
 
 // A Gist is a row of raft_log without its data.

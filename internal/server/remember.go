@@ -55,9 +55,6 @@ func EndLessonSetup(ctx context.Context, c *Cluster) error {
 
 // saveSettings replaces rows of the setting table on all members. Unlike podStore, it works on a follower.
 func (m *member) saveSettings(ctx context.Context, rows ...sqlstore.Pair) error {
-	if err := m.checkPeersStorePodData(ctx); err != nil {
-		return err
-	}
 	_, err := m.node.Propose(ctx, &sqlstore.Command{PodData: &sqlstore.PodData{Settings: rows}})
 	return err
 }
