@@ -49,9 +49,6 @@ func (h *hub) setKey(w http.ResponseWriter, r *http.Request, role, key string, r
 		cookie.MaxAge = rememberedSeconds
 	}
 	http.SetCookie(w, cookie)
-	if old != "" && cookie.Path != "/" { // d4a9d98 set it for the whole host
-		http.SetCookie(w, &http.Cookie{Name: cookie.Name, Path: "/", MaxAge: -1})
-	}
 	if old != key { // the browser's other tabs must not keep the previous person's terminal
 		h.disconnect(old)
 	}

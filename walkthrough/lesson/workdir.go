@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"kuberow/internal/base/program"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/play"
 )
@@ -73,10 +72,6 @@ func (a *Attempt) leave(out io.Writer) error {
 
 // discard removes a stopped cluster. Its directory stays if the student has created or edited a file in it.
 func discard(dir string, unpacked map[string]string, out io.Writer) error {
-	// On Windows, earlier releases kept hard links here, which can be names of this very program.
-	for _, name := range []string{"kubectl", "sqlite3", "kuberow"} {
-		_ = program.Remove(program.Path(filepath.Join(dir, clusterDir, "bin"), name)) // RemoveAll reports a failure
-	}
 	if err := os.RemoveAll(filepath.Join(dir, clusterDir)); err != nil {
 		return err
 	}

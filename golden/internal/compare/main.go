@@ -91,7 +91,6 @@ func parseOptions(args []string) (o options, err error) {
 		o.binaries[name] = flags.String(name, "", "path of the "+name+" binary (default: in -bin)")
 	}
 	flags.IntVar(&o.settings.Rounds, "rounds", 3, "times that each system is measured at each size; not with -scale")
-	flags.Bool("calibrate", false, "deprecated: has no effect")
 	flags.IntVar(&o.settings.Writes, "writes", 2000, "requests per write test, limited to the number of pods")
 	flags.IntVar(&o.settings.Gets, "gets", 10000, "get requests")
 	flags.IntVar(&o.settings.Lists, "lists", 15, "requests per list test")

@@ -17,7 +17,7 @@ import (
 func TestSample(t *testing.T) {
 	out := t.TempDir()
 	args := strings.Fields("-systems kuberow -rounds 2 -sizes 25 -writes 10 -gets 30 -lists 1 -changes 5 -starts 1")
-	args = append(args, "-idle=0s", "-calibrate=false", "-kuberow", e2e.Kuberow(t), "-out", out)
+	args = append(args, "-idle=0s", "-kuberow", e2e.Kuberow(t), "-out", out)
 	err := run(t.Context(), args, io.Discard, t.Output())
 	if err != nil && strings.Contains(err.Error(), "in use") { // another package's test took the free port first
 		err = run(t.Context(), args, io.Discard, t.Output())
