@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -28,8 +29,21 @@ import (
 //
 // Commands beside testscript's own: serve starts a server (its flags follow)
 // and sets KUBECONFIG; down ends it (stop is testscript's own: it ends the script); eventually repeats a command until it
-// succeeds; images imports what containers run; settle waits until the controllers are idle.
+// succeeds; images imports what containers run; settle waits until the controllers are idle; keptrows compares the
+// database with a stored one.
 func TestScripts(t *testing.T) {
+	runScripts(t, slices.DeleteFunc(allScripts(t), isReleasedScript))
+}
+
+func allScripts(t *testing.T) []string {
+	files, err := filepath.Glob("testdata/script/*.txtar")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no scripts: %v", err)
+	}
+	return files
+}
+
+func runScripts(t *testing.T, files []string) {
 	needBinary(t)
 	kuberow := e2e.Kuberow(t)
 	kubectl := e2e.Optional(t, "KUBECTL")
@@ -47,7 +61,7 @@ func TestScripts(t *testing.T) {
 	}
 	docker := dockertest.Answers(t)
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Files: files,
 		Setup: func(e *testscript.Env) error {
 			bin := filepath.Join(e.WorkDir, "bin")
 			if err := os.MkdirAll(bin, 0o755); err != nil {
@@ -103,6 +117,7 @@ func TestScripts(t *testing.T) {
 			"down":       cmdDown,
 			"eventually": cmdEventually,
 			"images":     cmdImages,
+			"keptrows":   cmdKeptRows,
 		},
 	})
 }
