@@ -2,6 +2,7 @@ package golden
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -45,30 +46,38 @@ func TestDocsExamples(t *testing.T) {
 	needBinary(t)
 	pages := append(docsPages(t), "../internal/diagnose/writing-rules.md")
 	pages = slices.DeleteFunc(pages, func(page string) bool {
-		text := readPage(t, page)
-		return page == tutorialPage || !slices.ContainsFunc(fences(text), fence.runs) && !inlineQuery.MatchString(text)
+		return page == tutorialPage || !hasExamples(readPage(t, page))
 	})
 	for i, page := range pages {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			oneIn(t, i, 4)
-			r, text := newReader(t), readPage(t, page)
-			if err := os.CopyFS(filepath.Join(r.dir, "examples"), os.DirFS("../examples")); err != nil {
-				t.Fatal(err)
-			}
-			ownCluster := strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+" --")
-			if !ownCluster && !strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+"\n") {
-				r.serve("--deterministic", docsSeed)
-			}
-			if !ownCluster && !strings.Contains(text, "\n$ "+firstApply) {
-				r.mustRun(firstApply)
-			}
-			updatePage(t, page, r.follow(text, r.block))
-			for _, query := range inlineQuery.FindAllStringSubmatch(text, -1) {
-				r.query(query[1])
-			}
-			r.mustRun("kuberow check")
+			r := newReader(t)
+			e2e.Must(t, os.CopyFS(filepath.Join(r.dir, "examples"), os.DirFS("../examples")))
+			updatePage(t, page, followPage(r, readPage(t, page)))
 		})
 	}
+}
+
+func hasExamples(page string) bool {
+	return slices.ContainsFunc(fences(page), fence.runs) || inlineQuery.MatchString(page)
+}
+
+// followPage starts as docs/README.md says, unless the page has a start of its own. It then runs the page's examples,
+// and returns the page with the actual output.
+func followPage(r *reader, text string) string {
+	ownCluster := strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+" --")
+	if !ownCluster && !strings.Contains(text, "\nkuberow serve --deterministic "+docsSeed+"\n") {
+		r.serve("--deterministic", docsSeed)
+	}
+	if !ownCluster && !strings.Contains(text, "\n$ "+firstApply) {
+		r.mustRun(firstApply)
+	}
+	actual := r.follow(text, r.block)
+	for _, query := range inlineQuery.FindAllStringSubmatch(text, -1) {
+		r.query(query[1])
+	}
+	r.mustRun("kuberow check")
+	return actual
 }
 
 func needBinary(t *testing.T) {
@@ -110,7 +119,26 @@ type reader struct {
 	env      []string
 	// varies is set if the cluster is not deterministic. Only the presence of output and its columns are then compared.
 	varies bool
+	// mask, if set, hides the parts of an output that are not compared.
+	mask func(output string) string
+	// onFailure, if set, gets each failed example, which then does not fail the test.
+	onFailure func(*reader, failedExample)
 }
+
+// A failedExample is a command, an sh block or a query that did not do what its page shows.
+type failedExample struct{ code, output, problem string }
+
+func (r *reader) fail(code, output, format string, args ...any) {
+	r.t.Helper()
+	failed := failedExample{code: code, output: output, problem: fmt.Sprintf(format, args...)}
+	if r.onFailure != nil {
+		r.onFailure(r, failed)
+		return
+	}
+	r.t.Errorf("%s\n%s", code, failed)
+}
+
+func (f failedExample) String() string { return f.problem + ":\n" + f.output }
 
 func newReader(t *testing.T) *reader {
 	r := &reader{t: t, dir: t.TempDir(), bin: t.TempDir()}
@@ -143,7 +171,20 @@ func newReader(t *testing.T) *reader {
 func (r *reader) dataDir() string { return filepath.Join(r.dir, ".kuberow") }
 
 func (r *reader) serve(flags ...string) {
-	startServer(r.t, e2e.Kuberow(r.t), append(flags, "--data-dir", r.dataDir())...)
+	r.t.Helper()
+	if out, ok := r.tryServe(flags...); !ok {
+		r.t.Fatalf("kuberow serve %s\nfailed: %s", strings.Join(flags, " "), out)
+	}
+}
+
+// tryServe starts a server that runs until the end of the test.
+func (r *reader) tryServe(flags ...string) (out string, ok bool) {
+	args := slices.Concat([]string{"serve", "--secure-port", "0"}, flags, []string{"--data-dir", r.dataDir()})
+	server, err := e2e.Start(exec.Command(e2e.Kuberow(r.t), args...))
+	e2e.Must(r.t, err)
+	r.t.Cleanup(server.Kill)
+	_, err = server.Await(e2e.Ready)
+	return server.Output(), err == nil
 }
 
 // run executes a shell command, with args as its positional parameters.
@@ -168,8 +209,11 @@ func (r *reader) mustRun(command string, args ...string) string {
 // query fails the test unless the query returns a row.
 func (r *reader) query(query string) {
 	r.t.Helper()
-	if out := r.mustRun(`kuberow sql -o json -- "$1"`, query); !strings.Contains(out, "{") {
-		r.t.Errorf("%s\nreturned no rows: %s", query, out)
+	switch out, ok := r.run(`kuberow sql -o json -- "$1"`, query); {
+	case !ok:
+		r.fail(query, out, "failed")
+	case !strings.Contains(out, "{"):
+		r.fail(query, out, "returned no rows")
 	}
 }
 
@@ -183,12 +227,16 @@ func (r *reader) block(language, code string) {
 		}
 	case language != "sh":
 	case strings.HasPrefix(code, "kuberow serve ") && !strings.Contains(code, "\n"):
-		r.serve(strings.Fields(code)[2:]...)
+		if out, ok := r.tryServe(strings.Fields(code)[2:]...); !ok {
+			r.fail(code, out, "did not start")
+		}
 	default:
-		out := r.mustRun(code)
+		switch out, ok := r.run(code); {
+		case !ok:
+			r.fail(code, out, "failed")
 		// kuberow sql succeeds even if the server rejects a write.
-		if strings.Count(out, "│ error") > len(proposalDone.FindAllString(out, -1)) {
-			r.t.Errorf("%s\na proposal was not accepted:\n%s", code, out)
+		case strings.Count(out, "│ error") > len(proposalDone.FindAllString(out, -1)):
+			r.fail(code, out, "a proposal was not accepted")
 		}
 	}
 }
@@ -257,16 +305,18 @@ func (r *reader) compare(command string, shown, got []string, ok bool) {
 	want, out := strings.Join(shown, "\n"), strings.Join(got, "\n")
 	switch {
 	case failure.MatchString(want) == ok:
-		r.t.Errorf("%s\nsucceeded: %v, but the page shows otherwise:\n%s", command, ok, out)
+		r.fail(command, out, "succeeded: %v, but the page shows otherwise", ok)
 	case proposalDone.MatchString(want) && !proposalDone.MatchString(out):
-		r.t.Errorf("%s\nthe proposal was not accepted:\n%s", command, out)
-	case *update:
+		r.fail(command, out, "the proposal was not accepted")
+	case r.mask != nil && r.mask(want) != r.mask(out):
+		r.fail(command, out, "the page shows:\n%s\nbut got", want)
+	case r.mask != nil, *update:
 	case !r.varies && !sameOutput(want, out):
-		r.t.Errorf("%s\nthe page shows:\n%s\nbut got (-update rewrites the page):\n%s", command, want, out)
+		r.fail(command, out, "the page shows:\n%s\nbut got (-update rewrites the page)", want)
 	case (len(shown) == 0) != (len(got) == 0):
-		r.t.Errorf("%s\nthe page shows %d lines, but got:\n%s", command, len(shown), out)
+		r.fail(command, out, "the page shows %d lines, but got", len(shown))
 	case !slices.Equal(columns(shown), columns(got)):
-		r.t.Errorf("%s\nthe page has the columns %q, but got %q", command, columns(shown), columns(got))
+		r.fail(command, out, "the page has the columns %q, but got", columns(shown))
 	}
 }
 

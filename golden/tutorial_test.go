@@ -12,20 +12,8 @@ const tutorialPage = "../docs/tutorial.md"
 // TestTutorial follows the tutorial in an empty directory, as a user who has only the binary.
 func TestTutorial(t *testing.T) {
 	needBinary(t)
-	const stop = "Press Ctrl-C"
-	serving, stopped, ok := strings.Cut(readPage(t, tutorialPage), stop)
-	if !ok {
-		t.Fatalf("the tutorial does not say %q", stop)
-	}
 	r := newReader(t)
-	if !t.Run("serving", func(t *testing.T) { // the server stops with this subtest
-		r := *r
-		r.t = t
-		serving = r.follow(serving, r.block)
-	}) {
-		return
-	}
-	actual := serving + stop + r.follow(stopped, r.block)
+	actual := followTutorial(r, readPage(t, tutorialPage))
 
 	// The text draws its conclusions from this output.
 	for _, want := range []string{
@@ -44,4 +32,21 @@ func TestTutorial(t *testing.T) {
 		t.Errorf("the tutorial leaves %v behind: %v", left, err)
 	}
 	updatePage(t, tutorialPage, actual)
+}
+
+// followTutorial returns the page with the actual output.
+func followTutorial(r *reader, text string) string {
+	const stop = "Press Ctrl-C"
+	serving, stopped, ok := strings.Cut(text, stop)
+	if !ok {
+		r.t.Fatalf("the tutorial does not say %q", stop)
+	}
+	if !r.t.Run("serving", func(t *testing.T) { // the server stops with this subtest
+		r := *r
+		r.t = t
+		serving = r.follow(serving, r.block)
+	}) {
+		r.t.FailNow()
+	}
+	return serving + stop + r.follow(stopped, r.block)
 }

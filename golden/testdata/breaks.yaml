@@ -1,0 +1,10 @@
+# The examples of dc085d83's manual that no longer work, on purpose. make compat fails if another example breaks, if one
+# of these works, or if docs/upgrading.md lacks its row. A failure prints the start of an entry.
+#
+# - page: docs/history.md                   # its path in dc085d83
+#   example: kuberow why deployment/web     # a part of the command, the sh block or the query
+#   prints: unknown command "why"           # a part of today's output; omit it if there is none
+#   instead: kuberow cause deployment/web   # optional: what users run now; it must succeed, and later examples see its effects
+#   row: Run `kuberow cause` in place of    # a part of one new table row in docs/upgrading.md
+#
+# An entry covers every example of its page that matches both example and prints.
