@@ -10,8 +10,8 @@ GCFLAGS ?= all=-dwarf=false
 BUILD_FLAGS = -trimpath $(if $(GCFLAGS),'-gcflags=$(GCFLAGS)')
 export GOFLAGS := $(filter-out $(BUILD_FLAGS),$(shell go env GOFLAGS)) $(BUILD_FLAGS)
 
-# The last release. make compat compares with it.
-RELEASED = f26ae011
+# The last release. The benchmarks compare with it, and the crossings upgrade from it.
+RELEASED = dc085d83
 # make lint checks the files that were added after this commit.
 LINT_BASELINE = f4636c9
 
@@ -42,7 +42,7 @@ check-all: vet lint test-affected ## Vet and lint everything, and test every pac
 
 test: $(if $(NEEDS_PROGRAMS),bin/kuberow $(KUBECTL)) ## Run the short test suite, or the packages in PKG; FOCUS selects tests by name
 ifeq ($(PKG)$(FOCUS),)
-	@$(E2E_SHORT) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -skip $(SLOW_TESTS) $(SHORT)
+	@$(E2E_SHORT) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -skip $(NOT_SHORT) $(SHORT)
 	$(E2E) $(LARGE_HEAP) $(GOTEST) -vet=off -timeout 30m -run $(QUICK_TESTS) $(QUICK_PACKAGES)
 else
 	@$(if $(NEEDS_PROGRAMS),$(E2E)) $(SQLITE_IF_BUILT) $(FOCUSED) $(GOTEST) -vet=off -timeout 60m -run '$(FOCUS)' $(or $(PKG),$(SHORT) $(QUICK_PACKAGES))
@@ -50,7 +50,7 @@ endif
 
 test-long: bin/kuberow test-tools ## Run the long test suite: Raft, the server, Docker, lessons, labs and end-to-end tests
 ifeq ($(PART),)
-	$(LONG_TEST) -skip $(QUICK_TESTS) $(LONG)
+	$(LONG_TEST) -skip $(NOT_LONG) $(LONG)
 	$(LONG_TEST) $(PART_slow)
 else
 	$(LONG_TEST) $(or $(PART_$(PART)),$(error golden/suites.mk has no part named $(PART)))

@@ -41,10 +41,7 @@ step_static() {
   GOGC=300 GOMEMLIMIT=10GiB unshare --mount sh -c 'mount --bind . "$1" && exec make -C "$1" lint' sh /run/kuberow-lint
 }
 
-step_compat() {
-  compile last-release
-  large_heap make compat
-}
+step_compat() { on_engine compat; }
 
 step_test() { on_engine test; }
 

@@ -24,7 +24,7 @@ bench-docker: bin/kuberow $(KUBECTL) last-release engine ## Measure pod start-up
 		go test -vet=off $(ON_ENGINE) -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime 15x ./golden/internal/datapath
 
 bench-release: bin/kuberow bin/_$(RELEASED)/kuberow $(HELM) ## Compare starts, writes, prompts and idle clusters with the last release; ROUNDS repeats
-	HELM=$(CURDIR)/$(HELM) go test -tags compat -vet=off -run '^$$' -bench . -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/compat \
+	HELM=$(CURDIR)/$(HELM) go test -vet=off -run '^$$' -bench . -benchtime $(ROUNDS)x -timeout 1h ./golden/internal/releasebench \
 		-binary $(CURDIR)/bin/kuberow -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow
 
 bench-operator: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the time of kuberow test with the last release, and in a pod

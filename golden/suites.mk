@@ -32,8 +32,12 @@ E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/
 PROGRAM_TREES = golden docker internal/base/clusterenv internal/tools/site
 NEEDS_PROGRAMS = $(if $(PKG),$(filter $(PROGRAM_TREES:%=kuberow/%%),$(shell go list -e -find $(filter-out -%,$(PKG)))),yes)
 
-# make test and make test-long share no test, and together they run this module's tests that need no build tag. Linking
-# a test costs about as much as running it, so they divide the packages, and only a few packages by name.
+# make compat runs the tests with this prefix, in whichever package they are.
+COMPAT_PREFIX = TestReleased
+COMPAT_PACKAGES = $(sort $(patsubst %/,./%,$(dir $(shell git grep -l --untracked '^func $(COMPAT_PREFIX)' -- '*_test.go'))))
+
+# make test and make test-long share no test, and together they run this module's other tests that need no build tag.
+# Linking a test costs about as much as running it, so they divide the packages, and only a few packages by name.
 LONG_TREES = ./golden ./golden/cluster ./golden/internal/... ./api/etcd ./api/openapi ./controllers/internal/reconcile \
 	./docker ./internal/datadir ./internal/diagnose ./internal/drill ./internal/importer/... ./internal/server/... \
 	./internal/tools/affected ./internal/tools/site ./raftlog/... ./walkthrough/...
@@ -51,7 +55,10 @@ QUICK_PACKAGES = ./golden ./raftlog ./raftlog/peer ./walkthrough/lab
 QUICK_GOLDEN = Readme|FirstChapter|RecordingsReplay|MarkdownLinks|Docs(NameWhatIsThere|AreComplete|Blocks)
 QUICK_PROMISES = Secrets(StayHidden|AreConsideredForEveryOutput)|ImportInfersTheCausesOfDeletions|WaitersOf.*
 QUICK_RAFT = TheLossOfALeader|APartlyAppliedLogIsResumed|AMemberJoinsWithAToken|StrangersGetNowhere
-QUICK_TESTS = '^Test($(QUICK_GOLDEN)|$(QUICK_PROMISES)|$(QUICK_RAFT)|ReleasedPackedLab|Grading.*)$$'
+QUICK_TESTS = '^Test($(QUICK_GOLDEN)|$(QUICK_PROMISES)|$(QUICK_RAFT)|Grading.*)$$'
+# Each suite skips the tests that another one selects by name.
+NOT_SHORT = $(SLOW_TESTS)'|^$(COMPAT_PREFIX)'
+NOT_LONG = $(QUICK_TESTS)'|^$(COMPAT_PREFIX)'
 # These compare a generated file with its source.
 GENERATED_TESTS = '^Test(.*(Is|Are)Current|SchemaReference|GeneratedHashes|BuiltinSchemaIsClientGos)$$'
 
@@ -62,24 +69,24 @@ LONG_TEST = $(E2E_ALL) KUBEROW_SOAK=10m KUBEROW_RELEASE=$(abspath $(wildcard bin
 # CI runs make test-long in these parts, which PART selects. A new long package joins the part of its folder.
 # These two often wait, and have no second package to keep the cores busy.
 PART_scripts = -parallel 4 -run '^TestScripts$$' ./golden
-PART_manual = -parallel 4 -skip $(QUICK_TESTS)'|^TestScripts$$' ./golden
+PART_manual = -parallel 4 -skip $(NOT_LONG)'|^TestScripts$$' ./golden
 # Each of these packages runs one test at a time, and takes too long for one part.
 TEACHING = ./golden/internal/class ./walkthrough/lab
-PART_teaching-a = -skip $(QUICK_TESTS)'|^Test[M-Z]' $(TEACHING)
-PART_teaching-m = -skip $(QUICK_TESTS)'|^([^T]|Test[^M-Z])' $(TEACHING)
-PART_pods = -skip $(QUICK_TESTS) $(call long,docker golden/%,golden/internal/class)
-PART_walkthrough = -skip $(QUICK_TESTS) $(call long,walkthrough/%,walkthrough/lab)
-PART_units = -skip $(QUICK_TESTS) $(call long,$(UNITS))
-PART_server = -skip $(QUICK_TESTS) $(call long,%,docker golden golden/% walkthrough/% $(UNITS))
+PART_teaching-a = -skip $(NOT_LONG)'|^Test[M-Z]' $(TEACHING)
+PART_teaching-m = -skip $(NOT_LONG)'|^([^T]|Test[^M-Z])' $(TEACHING)
+PART_pods = -skip $(NOT_LONG) $(call long,docker golden/%,golden/internal/class)
+PART_walkthrough = -skip $(NOT_LONG) $(call long,walkthrough/%,walkthrough/lab)
+PART_units = -skip $(NOT_LONG) $(call long,$(UNITS))
+PART_server = -skip $(NOT_LONG) $(call long,%,docker golden golden/% walkthrough/% $(UNITS))
 PART_slow = -run $(SLOW_TESTS) $(SLOW_PACKAGES)
 UNITS = $(patsubst ./%,%,$(subst /...,%,$(UNIT_TREES)))
 # $(call long,PATTERNS,EXCEPTIONS) selects long packages.
 long = $(filter-out $(addprefix kuberow/,$(2)),$(filter $(addprefix kuberow/,$(1)),$(LONG)))
 
-compat: bin/kuberow bin/_$(RELEASED)/kuberow bin/_6c5e8b3/kuberow ## Compare the Go API, flags, SQL and recordings with releases
-	go test -tags compat -vet=off -count=1 -timeout 30m ./golden/internal/compat -binary $(CURDIR)/bin/kuberow \
-		-release-dir $(CURDIR)/bin/_$(RELEASED) -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow \
-		-earlier-binary $(CURDIR)/bin/_6c5e8b3/kuberow
+# The chart in examples is replayed too once test-tools has installed Helm.
+compat: bin/kuberow $(KUBECTL) ## Open the files that earlier builds stored, and run the examples of dc085d83's manual (needs the Git history)
+	$(E2E) HELM="$(abspath $(wildcard $(HELM)))" \
+		$(GOTEST) -tags compat -vet=off -count=1 -timeout 60m -parallel 4 -run '^$(COMPAT_PREFIX)' $(COMPAT_PACKAGES)
 
 clients: bin/kuberow golden/clients/node/node_modules ## Test with client-go, controller-runtime, Helm and client-node
 	cd golden/clients && go vet . && KUBEROW=$(CURDIR)/bin/kuberow $(GOTEST) -count=1 .

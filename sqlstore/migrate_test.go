@@ -17,7 +17,7 @@ import (
 
 // version1.db.gz is the file of the last kuberow of schema version 1: examples/web.yaml was applied, scaled to 3, and a
 // ConfigMap came and went.
-func TestAFileOfAnOlderVersionGoesOn(t *testing.T) {
+func TestReleasedFileOfVersion1GoesOn(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "cluster.db")
 	unpack(t, "testdata/version1.db.gz", path)
 	s := storetest.OpenWith(t, sqlstore.Options{Path: path}) // whose end checks the invariants
@@ -45,7 +45,7 @@ func TestAFileOfAnOlderVersionGoesOn(t *testing.T) {
 }
 
 // version2-etcd.db.gz is what `kuberow etcd` of schema version 2 left: three keys were put, and one deleted. It had its guards already.
-func TestAFileOfVersion2GoesOn(t *testing.T) {
+func TestReleasedFileOfVersion2GoesOn(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "cluster.db")
 	unpack(t, "testdata/version2-etcd.db.gz", path)
 	s := storetest.OpenWith(t, sqlstore.Options{Path: path})

@@ -75,7 +75,7 @@ func warningsTo(log *bytes.Buffer) *slog.Logger {
 
 const allHistory = `SELECT group_concat(id || key || mod_revision || quote(value) || quote(managed_fields)) FROM kv`
 
-func TestEachSchemaVersionKeepsDataAndUserObjects(t *testing.T) {
+func TestReleasedSchemasKeepDataAndUserObjects(t *testing.T) {
 	for version := 1; version <= sqlstore.SchemaVersion; version++ {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {
 			path := fixture(t, version, `

@@ -16,9 +16,9 @@ jobs:
       matrix:
         # Together, these jobs run every step of .ci/steps.sh. A job's steps share a cache.
         include:
-          - {name: verify, steps: build static compat release}
+          - {name: verify, steps: build static release}
           - {name: test, steps: test units server slow walkthrough pods}
-          - {name: golden, steps: scripts manual teaching-a teaching-m}
+          - {name: golden, steps: compat scripts manual teaching-a teaching-m}
           - {name: clients, steps: clients answers}
           - {name: engines, steps: engines}
           - {name: conformance, steps: conformance}
@@ -31,7 +31,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # make compat and make lint compare with earlier commits
+          fetch-depth: 0 # make compat, make lint and the crossings read earlier commits
       # Debian unstable keeps no old packages, so this cache pins the engines. The long suites download the newest.
       # They are in an archive because the runner's user cannot restore the files' owners.
       - id: engines

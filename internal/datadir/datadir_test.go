@@ -135,7 +135,7 @@ func TestReadCommandsLeaveEachSchemaVersionUnchanged(t *testing.T) {
 	}
 }
 
-func TestRestoreASnapshotOfTheEarlierRelease(t *testing.T) {
+func TestReleasedSnapshotRestores(t *testing.T) {
 	saved := t.TempDir()
 	dir := t.TempDir()
 	must(t, RestoreSnapshot(t.Context(), unpack(t, "snapshot3", saved), RestoreOptions{DataDir: dir}))

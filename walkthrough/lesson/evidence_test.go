@@ -92,14 +92,14 @@ func TestProbesAreCheckedByWhatTheyDo(t *testing.T) {
 }
 
 // The 768a19b binary wrote this submission, after it had accepted relabeled pods as a solution.
-func TestStricterCheckKeepsAnEarlierGrade(t *testing.T) {
+func TestReleasedGradeSurvivesAStricterCheck(t *testing.T) {
 	l, err := BuiltIn("6")
 	must(t, err)
 	expect(t, gradedFile(t, lab.FromRubric(l.Rubric()), "testdata/ada-768a19b.handin"), "Ada: 1 of 1 point")
 }
 
 // testdata/identities has what 768a19b stored in attempts and submissions, and what 6c5e8b3 stored for lesson 55.
-func TestLessonsKeepTheirReleasedIdentities(t *testing.T) {
+func TestReleasedIdentitiesOfLessonsStay(t *testing.T) {
 	released, err := os.ReadFile("testdata/identities")
 	must(t, err)
 	for line := range strings.Lines(string(released)) {

@@ -90,7 +90,7 @@ func TestPollingClientReplays(t *testing.T) {
 }
 
 // The f4636c9 binary recorded testdata/format1*.txt.
-func TestFormat1Recording(t *testing.T) {
+func TestReleasedRecordingOfFormat1(t *testing.T) {
 	replayOnNewCluster(t, "polling", wire.Replay{}, "testdata/format1-poll.txt", "All ")
 	text := readFile(t, "testdata/format1.txt")
 	replayOnNewCluster(t, "complete", wire.Replay{Strict: true}, writeRecording(t, text), "All ")

@@ -121,7 +121,7 @@ func TestCommandsWarnBesideRescuedWrites(t *testing.T) {
 }
 
 // The student had created a ConfigMap. The archive leaves out pki/.
-func TestADrillOfAnEarlierReleaseResumes(t *testing.T) {
+func TestReleasedDrillResumes(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	archive, err := filepath.Abs("../../testdata/768a19b/drill.tar.gz")

@@ -133,7 +133,7 @@ func TestUIFollowsAClusterAndChangesNothing(t *testing.T) {
 	u.inspect("backup.db", "configmaps", "in-a-new-cluster")
 }
 
-func TestUIOpensFilesOfAnEarlierRelease(t *testing.T) {
+func TestReleasedFilesOpenInTheUI(t *testing.T) {
 	u := newUser(t)
 	e2e.Must(t, os.CopyFS(u.home, os.DirFS("../../testdata/d44d064")))
 	e2e.Must(t, u.command("gunzip import.db.gz").Run())
@@ -146,7 +146,7 @@ func TestUIOpensFilesOfAnEarlierRelease(t *testing.T) {
 	u.run("./kuberow ui damaged.db", "kuberow: damaged.db is damaged or truncated")
 }
 
-func TestUIWarnsOfOldViewsUntilAServerUpdatesThem(t *testing.T) {
+func TestReleasedViewsCauseAWarningUntilAServerUpdatesThem(t *testing.T) {
 	u := newUser(t)
 	e2e.Must(t, os.CopyFS(u.path(".kuberow"), os.DirFS("../../testdata/d4a9d98")))
 	e2e.Must(t, u.command("gunzip .kuberow/cluster.db.gz").Run())

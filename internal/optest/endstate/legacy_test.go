@@ -88,7 +88,7 @@ func TestLegacyGoldenFileNamesWhatItLacks(t *testing.T) {
 
 // For each seed of workload, the fixture has the file that the code of d4a9d98 wrote, and the changes for which that
 // code then reported a difference. It is only valid as long as a seed keeps its shape.
-func TestGeneratedLegacyGoldenFiles(t *testing.T) {
+func TestReleasedGoldenFilesKeepTheirVerdicts(t *testing.T) {
 	file, err := os.Open("testdata/workloads-d4a9d98.json.gz")
 	must(t, err)
 	defer file.Close()

@@ -2,7 +2,7 @@
 //
 // [Resolve] is a pure function of three inputs: the [Flags] of this start, what the cluster has [Stored], and a few
 // facts about the [Host]. It returns [Settings] or an error. No other package assigns to a field of Settings, which
-// make compat checks.
+// make vet checks.
 //
 // flagtable.go says which flags a cluster remembers, and package feature says which features combine.
 package settings

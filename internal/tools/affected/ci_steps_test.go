@@ -34,7 +34,7 @@ func inSteps(t *testing.T, script string) string {
 func TestCIRunsEveryTest(t *testing.T) {
 	commands := inSteps(t, `for step in "${required[@]}" "${parts[@]}"; do "step_$step"; done`)
 	var recipes strings.Builder
-	for _, arguments := range matches(t, `(?m)^make (test(?:-long)? .*)`, commands) {
+	for _, arguments := range matches(t, `(?m)^make ((?:test|test-long|compat) .*)`, commands) {
 		recipes.WriteString(runMake(t, append(strings.Fields(arguments), "--dry-run")...))
 	}
 	checkEachTestRunsOnce(t, recipes.String())

@@ -13,14 +13,14 @@ import (
 
 // A name that one suite skips in all of its packages could otherwise be run by neither.
 func TestShortAndLongSuitesRunEachTestOnce(t *testing.T) {
-	checkEachTestRunsOnce(t, runMake(t, "--dry-run", "GOTEST=SUITE", "test", "test-long"))
+	checkEachTestRunsOnce(t, runMake(t, "--dry-run", "GOTEST=SUITE", "test", "test-long", "compat"))
 }
 
-// checkEachTestRunsOnce compares the declared tests that need no build tag with the commands that start with SUITE
-// and select tests with -run or -skip.
+// checkEachTestRunsOnce compares the declared tests that need no build tag but compat with the commands that start
+// with SUITE and select tests with -run or -skip.
 func checkEachTestRunsOnce(t *testing.T, recipes string) {
 	t.Helper()
-	list := exec.Command("go", "list", "-find", "-f",
+	list := exec.Command("go", "list", "-find", "-tags", "compat", "-f",
 		`{{range .TestGoFiles}}{{$.ImportPath}}/{{.}} {{end}}`+
 			`{{range .XTestGoFiles}}{{$.ImportPath}}/{{.}} {{end}}`, "./...")
 	list.Dir = repository

@@ -1,6 +1,6 @@
-//go:build compat
+//go:build linux
 
-package compat
+package releasebench
 
 import (
 	"os"

@@ -1,13 +1,13 @@
-//go:build compat
-
-package compat
+package layout
 
 import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"os"
 	"slices"
 	"testing"
+	"testing/fstest"
 
 	"golang.org/x/tools/go/packages"
 )
@@ -15,15 +15,17 @@ import (
 const settingsPackage = "kuberow/internal/server/settings"
 
 func TestOnlyTheResolverAssignsToSettings(t *testing.T) {
-	for _, at := range writesToSettings(t, currentDir) {
+	for _, at := range writesToSettings(t, repository) {
 		t.Errorf("%s changes the settings, which only package settings may do", at)
 	}
 }
 
 func TestAWriteToSettingsIsFound(t *testing.T) {
-	dir := module(t, map[string]string{
-		"internal/server/settings/s.go": "package settings\ntype Settings struct{ N int; List []int }",
-		"internal/server/s.go": `package server
+	dir := t.TempDir()
+	err := os.CopyFS(dir, fstest.MapFS{
+		"go.mod":                        {Data: []byte("module kuberow\ngo 1.26.0\n")},
+		"internal/server/settings/s.go": {Data: []byte("package settings\ntype Settings struct{ N int; List []int }")},
+		"internal/server/s.go": {Data: []byte(`package server
 			import "kuberow/internal/server/settings"
 			type component struct{ config *settings.Settings }
 			func f(c *component) *int {
@@ -32,8 +34,11 @@ func TestAWriteToSettingsIsFound(t *testing.T) {
 				c.config.List[0]++
 				*c.config = settings.Settings{}
 				return &c.config.N
-			}`,
+			}`)},
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	var lines []int
 	for _, at := range writesToSettings(t, dir) {
 		lines = append(lines, at.Line)

@@ -1,6 +1,6 @@
-//go:build compat && linux
+//go:build linux
 
-package compat
+package releasebench
 
 import (
 	"fmt"

@@ -1,8 +1,9 @@
-//go:build compat
+//go:build linux
 
-package compat
+package releasebench
 
 import (
+	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -15,6 +16,11 @@ import (
 	"time"
 
 	"kuberow/golden/internal/e2e"
+)
+
+var (
+	releaseBinary = flag.String("release-binary", "", "binary of the release")
+	currentBinary = flag.String("binary", "", "binary of the working tree")
 )
 
 func BenchmarkAgainstRelease(b *testing.B) { reportRatios(b, timeOneCluster) }
