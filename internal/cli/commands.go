@@ -34,17 +34,12 @@ func (s ExitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)
 // All gives the commands.
 func All() []*cobra.Command {
 	return []*cobra.Command{
-		lessonCommand(), labCommand(), kubectlCommand(), sqlCommand(), rippleCommand(), why(), history(), watchCommand(), wireCommand(), replay(),
+		serve(), lessonCommand(), labCommand(), kubectlCommand(), sqlCommand(), rippleCommand(), why(), history(), watchCommand(), wireCommand(), replay(),
 		at(), diff(), fork(), export(), snapshotCommand(), clock(), compact(), controllersCommand(), clusterCommand(), memberCommand(), raftCommand(), fail(),
 		urlCommand(), testCommand(), roleCommand(), traceCommand(), importCommand(), drillCommand(), nodeCommand(), classCommand(),
 		etcdCommand(), envtestCommand(), check(), downCommand(), installCommand(), sshCommand(), version(),
 		diagnoseCommand(), uiCommand(), docsCommand(), stopCommand(),
 	}
-}
-
-// ServerCommands returns serve. It is not part of [All], because a program that calls [Run] may bring its own.
-func ServerCommands() []*cobra.Command {
-	return []*cobra.Command{serve()}
 }
 
 func dataDir(c *cobra.Command, dir *string) {

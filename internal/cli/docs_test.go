@@ -22,7 +22,7 @@ func TestHelpNamesAPageAboutTheCommand(t *testing.T) {
 			t.Errorf("docs/%s.md does not mention %s: %v", page, command, err)
 		}
 		var out strings.Builder
-		Run(strings.Fields("kuberow help "+command), Streams{Out: &out, ErrOut: &out}, ServerCommands()...)
+		Run(strings.Fields("kuberow help "+command), Streams{Out: &out, ErrOut: &out})
 		if !strings.HasSuffix(out.String(), "\nManual: kuberow docs "+page+"\n") {
 			t.Errorf("the help of %s does not end with the page %s:\n%s", command, page, &out)
 		}

@@ -11,7 +11,7 @@ import (
 
 func helpOf(path string) string {
 	var out strings.Builder
-	Run(append(strings.Fields(path), "--help"), Streams{Out: &out, ErrOut: &out}, ServerCommands()...)
+	Run(append(strings.Fields(path), "--help"), Streams{Out: &out, ErrOut: &out})
 	return out.String()
 }
 
@@ -27,7 +27,7 @@ func commandPaths(c *cobra.Command) []string {
 }
 
 func TestHelpFitsATerminal(t *testing.T) {
-	for _, path := range commandPaths(kuberow(ServerCommands())) {
+	for _, path := range commandPaths(kuberow()) {
 		help := helpOf(path)
 		for _, width := range []int{20, 80, 100} {
 			wrapped := wrapHelp(help, width)
@@ -89,7 +89,7 @@ func TestServeHelpBeginsWithTheCommonFlags(t *testing.T) {
 }
 
 func TestEveryCommandHasAGroup(t *testing.T) {
-	for _, c := range kuberow(ServerCommands()).Commands() {
+	for _, c := range kuberow().Commands() {
 		if c.IsAvailableCommand() && c.GroupID == "" && c.Name() != "completion" && c.Name() != "version" {
 			t.Errorf("%s is in no group of kuberow --help", c.Name())
 		}

@@ -62,7 +62,7 @@ func runFromNode(ctx context.Context, args []string) (output []byte, status int)
 		defer cancel()
 	}
 	streams := Streams{In: strings.NewReader(""), Out: &out, ErrOut: &out}
-	status = execute(ctx, append([]string{"kuberow"}, args...), streams, nil)
+	status = execute(ctx, append([]string{"kuberow"}, args...), streams)
 	return out, status
 }
 

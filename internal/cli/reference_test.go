@@ -37,7 +37,7 @@ func TestReferenceIsCurrent(t *testing.T) {
 		}
 		fmt.Fprintf(&index, "- %s %s\n", g.title, strings.Join(links, ", "))
 	}
-	for _, c := range kuberow(ServerCommands()).Commands() {
+	for _, c := range kuberow().Commands() {
 		if c.IsAvailableCommand() {
 			describe(&sections, c, "##")
 		}

@@ -34,17 +34,17 @@ type Streams = genericiooptions.IOStreams
 // StandardStreams returns those of the process.
 func StandardStreams() Streams { return Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr} }
 
-// Run runs a command line, whose first word is the program, and returns its exit status. own are additional commands.
+// Run runs a command line, whose first word is the program, and returns its exit status.
 // Interactive shells and the server's log use the process's streams.
-func Run(args []string, streams Streams, own ...*cobra.Command) int {
+func Run(args []string, streams Streams) int {
 	ctx, stop := signal.NotifyContext(context.Background(), stopSignals()...)
 	defer stop()
-	status := execute(ctx, args, streams, own)
+	status := execute(ctx, args, streams)
 	play.Report(args, status, streams.ErrOut)
 	return status
 }
 
-func execute(ctx context.Context, args []string, streams Streams, own []*cobra.Command) int {
+func execute(ctx context.Context, args []string, streams Streams) int {
 	var root *cobra.Command
 	var notFound error
 	switch play.ProgramName(args[0]) {
@@ -61,7 +61,7 @@ func execute(ctx context.Context, args []string, streams Streams, own []*cobra.C
 	case "etcd":
 		root = envtest.Etcd(args[1:])
 	default:
-		root = kuberow(own)
+		root = kuberow()
 		root.SetArgs(args[1:])
 		if len(args) == 1 {
 			root.SetHelpFunc(printFirstSteps)
@@ -132,7 +132,7 @@ var groups = []struct{ title, commands string }{
 	{"Add members and machines:", "cluster member node raft"},
 }
 
-func kuberow(own []*cobra.Command) *cobra.Command {
+func kuberow() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kuberow",
 		Short: "Kubernetes, row by row: a cluster in one process and one SQLite file",
@@ -151,7 +151,6 @@ See how Kubernetes stores state, teach a class, or test with golden files.
 	}
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return misuse(c, "%w", err) })
 	root.Flags().Bool("version", false, "Print the version and the build") // without Cobra's -v, which serve uses
-	root.AddCommand(own...)
 	root.AddCommand(All()...)
 	// Cobra would add these only in Execute, after Run has looked for kubectl commands of the same names.
 	root.InitDefaultHelpCmd()

@@ -39,7 +39,7 @@ func TestRunReturnsTheStatus(t *testing.T) {
 	} {
 		var stdout, stderr strings.Builder
 		streams := Streams{In: strings.NewReader(""), Out: &stdout, ErrOut: &stderr}
-		status := Run(strings.Fields(c.line), streams, ServerCommands()...)
+		status := Run(strings.Fields(c.line), streams)
 		if status != c.status || !strings.Contains(stdout.String(), c.stdout) || !strings.Contains(stderr.String(), c.stderr) {
 			t.Errorf("%s: status %d\n%s%s", c.line, status, &stdout, &stderr)
 		}
