@@ -24,15 +24,11 @@ type (
 	Score = lms.Score
 )
 
-// ReadRoster returns the students of a gradebook. codePage, such as "Windows 1252", applies unless it is Unicode.
-func ReadRoster(gradebook []byte, codePage string) ([]Person, error) {
-	return lms.ReadRoster(gradebook, codePage)
-}
-
 // RosterFields returns the fields for which [OpenRoster] accepts a column.
 func RosterFields() []RosterField { return lms.Fields() }
 
-// OpenRoster is like [ReadRoster], but takes some fields from chosen columns. Columns count from 1, and 0 means none.
+// OpenRoster reads the students of a gradebook, and takes some fields from chosen columns. Columns count from 1, and
+// 0 means none. codePage, such as "Windows 1252", applies unless the file is Unicode.
 func OpenRoster(file []byte, codePage string, chosen map[RosterField]int) (*Roster, error) {
 	return lms.OpenRoster(file, codePage, chosen)
 }

@@ -79,9 +79,6 @@ func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io
 	return d.Terminal(ctx, play.Terminal{Prompt: l.Name, Exercise: play.Lab, Actions: actions})
 }
 
-// ResetCommand is what a student types to begin anew.
-var ResetCommand = []string{"kuberow", "lab", "reset"}
-
 // Begin gives the desk of a student, in a folder or ("") a temporary one. What was begun there goes on.
 func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error) {
 	if l.Manifests {
