@@ -12,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"golang.org/x/text/unicode/norm"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
 )
 
@@ -32,11 +33,11 @@ func (h *hub) members() ([]member, error) {
 func tidy(p lab.Person) (lab.Person, error) {
 	for _, field := range []*string{&p.Name, &p.Email, &p.Login, &p.Number} {
 		*field = norm.NFC.String(strings.Join(strings.Fields(*field), " "))
-		if field != &p.Name && *field != "" && lab.CheckStudent(*field) != nil {
+		if field != &p.Name && *field != "" && receipt.CheckStudent(*field) != nil {
 			return p, fmt.Errorf("invalid account %.40q: it is too long, or contains a control character", *field)
 		}
 	}
-	return p, lab.CheckStudent(p.Name)
+	return p, receipt.CheckStudent(p.Name)
 }
 
 func (m member) hasName(name string) bool { return !m.Removed && strings.EqualFold(m.Name, name) }

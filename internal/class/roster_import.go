@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
 )
 
@@ -70,7 +71,8 @@ func planImport(people []lab.Person, formerNames []string, existing []member) (*
 		if len(matches) == 0 {
 			m := member{Person: p}
 			m.Name = distinctName(p, people, existing)
-			if err := cmp.Or(lab.CheckStudent(m.Name), m.checkDistinct(existing), m.checkDistinct(plan.Added)); err != nil {
+			err := cmp.Or(receipt.CheckStudent(m.Name), m.checkDistinct(existing), m.checkDistinct(plan.Added))
+			if err != nil {
 				return nil, err
 			}
 			plan.Added = append(plan.Added, m)

@@ -13,6 +13,7 @@ import (
 
 	"kuberow/internal/base/archive"
 	"kuberow/internal/base/screen"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
 )
@@ -91,7 +92,7 @@ func askForName(in io.Reader, out io.Writer, saved ...lab.SavedAttempt) (string,
 		if name == "" && len(saved) == 1 && ended == nil {
 			return saved[0].Student, nil
 		}
-		err := lab.CheckStudent(name)
+		err := receipt.CheckStudent(name)
 		if err == nil || ended != nil {
 			return name, err
 		}

@@ -10,7 +10,6 @@ import (
 	"kuberow/internal/base/screen"
 	"kuberow/internal/drill"
 	"kuberow/internal/receipt"
-	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
 )
 
@@ -34,7 +33,7 @@ Elsewhere, submit the %[1]s that you name, or else the last one that you solved.
 			if err != nil {
 				return err
 			}
-			path, err := lab.SaveWork(work, student, dir)
+			path, err := work.Save(student, dir)
 			if err == nil {
 				_, err = fmt.Fprintf(c.OutOrStdout(), "Wrote %s\nSend it to your teacher.\n", screen.Plain(path))
 			}

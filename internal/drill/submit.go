@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"kuberow/internal/receipt"
-	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
 )
 
@@ -30,7 +29,7 @@ func (o Options) Name() string {
 	return fmt.Sprintf("%s-faults-%d", name, o.Faults)
 }
 
-// Rubric returns what [lab.FromRubric] needs to grade the drill with a name from [Options.Name].
+// Rubric returns what lab.FromRubric needs to grade the drill with a name from [Options.Name].
 func Rubric(name string) receipt.Rubric {
 	return receipt.Rubric{Name: name, Checks: []receipt.Check{{Fact: factSolved}, {Fact: factUnaided}}}
 }
@@ -38,7 +37,7 @@ func Rubric(name string) receipt.Rubric {
 // work returns the drill's history and result. The caller holds s.mu.
 func (s *session) work(ctx context.Context) (*receipt.Work, error) {
 	var history bytes.Buffer
-	if err := lab.Submit(ctx, s.desk.Databases(), &history); err != nil {
+	if err := receipt.Write(ctx, s.desk.Databases(), &history); err != nil {
 		return nil, err
 	}
 	r := receipt.Receipt{Exercise: s.options.Name(), Start: s.broken.revision, Results: map[string]receipt.Result{

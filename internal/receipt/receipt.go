@@ -1,8 +1,11 @@
-// Package receipt lets kuberow lab grade accept lessons, drills and scenarios.
+// Package receipt writes the file that a student submits for a lab, lesson, drill or scenario. Package lab grades it.
 //
-// Their checks send requests, which a grader that only reads a submission cannot repeat. The submission is therefore
-// the cluster's history, as for a lab, followed by a [Receipt] with the results that the student's machine saw. The
-// grader compares it with a [Rubric], and repeats the checks that are queries.
+// A submission is the cluster's history as compressed rows, without the values of Secrets (submit.go). The file is
+// named after its student (student.go), and replaces no file except an earlier submission (file.go).
+//
+// That is all that a lab needs. The checks of the other exercises send requests, which a grader that only reads a
+// submission cannot repeat. Their history is therefore followed by a [Receipt] with the results that the student's
+// machine saw. The grader compares it with a [Rubric], and repeats the checks that are queries.
 package receipt
 
 import (
@@ -20,8 +23,8 @@ import (
 	"kuberow/internal/base/atomicfile"
 )
 
-// Row names the row of a submission that holds the receipt as JSON.
-const Row = "receipt"
+// ReceiptRow names the row of a submission that holds the receipt as JSON.
+const ReceiptRow = "receipt"
 
 // Receipt is the state of an exercise. In a submission, it is untrusted.
 type Receipt struct {
@@ -82,7 +85,7 @@ func (w *Work) File(student string) []byte {
 	text, _ := json.Marshal(r) // every field can be encoded, and writes to a buffer do not fail
 	file := bytes.NewBuffer(bytes.Clone(w.History))
 	packed := gzip.NewWriter(file)
-	_ = json.NewEncoder(packed).Encode([]any{Row, []string{string(text)}})
+	_ = json.NewEncoder(packed).Encode([]any{ReceiptRow, []string{string(text)}})
 	_ = packed.Close()
 	return file.Bytes()
 }

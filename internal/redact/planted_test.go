@@ -26,10 +26,10 @@ import (
 
 	"kuberow/internal/datadir"
 	"kuberow/internal/importer"
+	"kuberow/internal/receipt"
 	"kuberow/internal/redact"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/gitexport"
-	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/page"
 )
 
@@ -112,9 +112,9 @@ func TestPlantedSecretsAreNeverShared(t *testing.T) {
 
 	requireHidden(t, "the import", imported(t, &manifests), p.neighbors)
 	requireHidden(t, "the Git export", exported(t, cluster.Database()), p.neighbors)
-	var submission strings.Builder
-	must(t, lab.Submit(t.Context(), []*sqlx.DB{cluster.Database()}, &submission))
-	requireHidden(t, "the submission", submission.String(), p.neighbors)
+	var submitted strings.Builder
+	must(t, receipt.Write(t.Context(), []*sqlx.DB{cluster.Database()}, &submitted))
+	requireHidden(t, "the submission", submitted.String(), p.neighbors)
 
 	listener, err := page.Listen(t.Context(), "127.0.0.1", 0, "--class-port")
 	must(t, err)

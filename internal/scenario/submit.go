@@ -9,7 +9,6 @@ import (
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/receipt"
 	"kuberow/internal/scenario/format"
-	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
 )
 
@@ -20,7 +19,7 @@ func stepFact(step int) string { return fmt.Sprint("step ", step) }
 
 var notInName = lazyregexp.New(`[^\pL\pN._-]+`)
 
-// Rubric returns what [lab.FromRubric] needs to grade a scenario. Its checks are scripts, which no grader repeats.
+// Rubric returns what lab.FromRubric needs to grade a scenario. Its checks are scripts, which no grader repeats.
 func Rubric(s *format.Scenario) receipt.Rubric {
 	rubric := receipt.Rubric{Name: "scenario-" + notInName().ReplaceAllString(s.Name, "-"), Version: s.Identity()}
 	for _, page := range s.Pages {
@@ -63,7 +62,7 @@ func (a *attempt) progress() play.Progress {
 
 func (a *attempt) work(ctx context.Context) (*receipt.Work, error) {
 	var history bytes.Buffer
-	if err := lab.Submit(ctx, a.desk.Databases(), &history); err != nil {
+	if err := receipt.Write(ctx, a.desk.Databases(), &history); err != nil {
 		return nil, err
 	}
 	rubric := Rubric(a.scenario)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
 )
@@ -88,7 +89,7 @@ func submit(t testing.TB, d *play.Desk, commands ...string) lines {
 		}
 	}
 	var file bytes.Buffer
-	check(t, lab.Submit(t.Context(), d.Databases(), &file))
+	check(t, receipt.Write(t.Context(), d.Databases(), &file))
 	z, err := gzip.NewReader(&file)
 	check(t, err)
 	rows, err := io.ReadAll(z)

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/lms"
 )
 
@@ -26,7 +27,7 @@ type upload struct {
 // collect copies the submissions in a file, folder or archive to dir, under numbers instead of their untrusted names.
 func collect(ctx context.Context, from, dir string) (uploads []upload, skipped []Skipped, err error) {
 	skipped, err = search(ctx, from, dir, func(f found) error {
-		u := upload{filepath.Join(dir, fmt.Sprint(len(uploads), suffix)), f.path, lms.UploaderOf(f.inner)}
+		u := upload{filepath.Join(dir, fmt.Sprint(len(uploads), receipt.Suffix)), f.path, lms.UploaderOf(f.inner)}
 		uploads = append(uploads, u)
 		return os.WriteFile(u.path, f.data, 0o600)
 	})
@@ -37,7 +38,7 @@ func collect(ctx context.Context, from, dir string) (uploads []upload, skipped [
 		var list strings.Builder
 		section(&list, "skipped", skippedLines(skipped))
 		return nil, nil, fmt.Errorf("%w in %s; expected files written by kuberow lab submit (*%s)%s",
-			ErrNoSubmissions, from, suffix, strings.TrimRight(list.String(), "\n"))
+			ErrNoSubmissions, from, receipt.Suffix, strings.TrimRight(list.String(), "\n"))
 	}
 	return uploads, skipped, nil
 }
@@ -48,14 +49,16 @@ func (v *verdict) series() string {
 	switch h := &v.Handin; {
 	case h.Results == nil:
 	case h.Uploader.ID != "":
-		return fmt.Sprintln(slug(h.Student), h.Uploader.System, h.Uploader.ID)
+		return fmt.Sprintln(receipt.Slug(h.Student), h.Uploader.System, h.Uploader.ID)
 	case !h.renamed():
-		return fmt.Sprintln(slug(h.Student), v.Cluster, path.Dir(h.File))
+		return fmt.Sprintln(receipt.Slug(h.Student), v.Cluster, path.Dir(h.File))
 	}
 	return ""
 }
 
-func (h *Handin) renamed() bool { return !strings.Contains(slug(path.Base(h.File)), slug(h.Student)) }
+func (h *Handin) renamed() bool {
+	return !strings.Contains(receipt.Slug(path.Base(h.File)), receipt.Slug(h.Student))
+}
 
 // addLatest adds the latest submission of each series, and lists the others as skipped.
 func (c *Class) addLatest(verdicts []verdict) {
@@ -83,7 +86,7 @@ func (c *Class) annotate(selfNamed bool) {
 	count := map[string]int{}
 	graded, _ := c.split()
 	for _, h := range graded {
-		count[slug(h.Student)]++
+		count[receipt.Slug(h.Student)]++
 	}
 	for i := range c.Handins {
 		h := &c.Handins[i]
@@ -93,7 +96,7 @@ func (c *Class) annotate(selfNamed bool) {
 		if h.Results == nil {
 			continue
 		}
-		if count[slug(h.Student)] > 1 {
+		if count[receipt.Slug(h.Student)] > 1 {
 			h.Notes = append(h.Notes, "another submission has the same student name")
 		}
 		if selfNamed && h.Uploader.ID == "" && h.renamed() {

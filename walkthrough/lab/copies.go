@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/receipt"
 )
 
 // Who hands in a neighbour's history must change all in it that no two clusters share: the cluster's number, the uid of each object and
@@ -27,7 +28,7 @@ func (m *marks) add(table string, row []any) {
 	case "request":
 		mark = row[3] // at
 	case "kv":
-		if value, _ := row[valueColumn].(string); row[versionColumn] == int64(1) {
+		if value, _ := row[receipt.ValueColumn].(string); row[receipt.VersionColumn] == int64(1) {
 			mark = uid().FindString(value)
 		}
 	}

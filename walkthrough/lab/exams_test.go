@@ -11,6 +11,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
 
@@ -80,8 +81,8 @@ func (s *sitting) answer(tasks ...taskAnswer) {
 
 func (s *sitting) submit() (path string) {
 	must(s.t, typeLine(s.t.Context(), s.desk, examWait))
-	path = filepath.Join(s.t.TempDir(), s.student+suffix)
-	must(s.t, SubmitTo(s.t.Context(), s.desk.Databases(), path))
+	path = filepath.Join(s.t.TempDir(), s.student+receipt.Suffix)
+	must(s.t, receipt.WriteFile(s.t.Context(), s.desk.Databases(), path))
 	return path
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kuberow/internal/base/screen"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/internal/spreadsheet"
 )
@@ -112,7 +113,7 @@ func (c *Class) Gradescope(out io.Writer) error {
 	switch {
 	case len(c.Handins) != 1:
 		results.Output = fmt.Sprintf("Found %d submissions. Upload the one %s file that kuberow lab submit wrote.",
-			len(c.Handins), suffix)
+			len(c.Handins), receipt.Suffix)
 	case c.Handins[0].Results == nil:
 		results.Output = "Not graded: " + c.Handins[0].Refused
 	default:

@@ -13,6 +13,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
 
@@ -84,7 +85,7 @@ func (l *Lab) playWithAdditions(t *testing.T, a answer, start string) {
 		}
 		return typeLine(ctx, d, line)
 	}
-	file := filepath.Join(t.TempDir(), "work"+suffix)
+	file := filepath.Join(t.TempDir(), "work"+receipt.Suffix)
 	must(t, l.try(t.Context(), &a, "ada", start, file))
 	results, err := l.gradeFile(t.Context(), file)
 	must(t, err)

@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
 
@@ -37,20 +38,20 @@ func contents(t testing.TB, path ...string) string {
 	return string(text)
 }
 
-func unpacked(t testing.TB, submission string) []byte {
+func unpacked(t testing.TB, file string) []byte {
 	t.Helper()
-	z, err := gzip.NewReader(strings.NewReader(contents(t, submission)))
+	z, err := gzip.NewReader(strings.NewReader(contents(t, file)))
 	must(t, err)
 	rows, err := io.ReadAll(z)
 	must(t, err)
 	return rows
 }
 
-func requireReleasedGrade(t *testing.T, submission string) {
+func requireReleasedGrade(t *testing.T, file string) {
 	t.Helper()
 	l, err := Open(t.Context(), "testdata/scale")
 	must(t, err)
-	class, err := l.Grade(t.Context(), submission, 5*time.Minute, func(int, int) {})
+	class, err := l.Grade(t.Context(), file, 5*time.Minute, func(int, int) {})
 	must(t, err)
 	class.Handins[0].File = "" // not in the released format
 	var got strings.Builder
@@ -71,12 +72,12 @@ func TestReleasedPackedLab(t *testing.T) {
 	must(t, typeLine(t.Context(), d, "kubectl scale deployment grocer --replicas=2"))
 	must(t, typeLine(t.Context(), d,
 		`kubectl create configmap copy --from-literal='s={"kind":"Secret","stringData":{"a":"sesame"}}'`))
-	submission := filepath.Join(t.TempDir(), "ada.handin")
+	file := filepath.Join(t.TempDir(), "ada.handin")
 	for range 2 { // the second replaces the first
-		must(t, SubmitTo(t.Context(), d.Databases(), submission))
+		must(t, receipt.WriteFile(t.Context(), d.Databases(), file))
 	}
-	requireReleasedGrade(t, submission)
-	if rows := string(unpacked(t, submission)); strings.Contains(rows, "sesame") || strings.Contains(rows, "c2VzYW1l") {
+	requireReleasedGrade(t, file)
+	if rows := string(unpacked(t, file)); strings.Contains(rows, "sesame") || strings.Contains(rows, "c2VzYW1l") {
 		t.Error("the submission contains a Secret's value")
 	}
 }
@@ -99,7 +100,7 @@ func TestStudentFilesSurvive(t *testing.T) {
 	if name, err := writeTask(dir, "task"); err != nil || contents(t, dir, name) != "task" {
 		t.Errorf("the task is not in %s: %v", name, err)
 	}
-	if err := SubmitTo(t.Context(), d.Databases(), filepath.Join(dir, "ada.handin")); err == nil {
+	if err := receipt.WriteFile(t.Context(), d.Databases(), filepath.Join(dir, "ada.handin")); err == nil {
 		t.Error("submitting over another file succeeded")
 	}
 	for _, name := range []string{"task.md", "setup.yaml", "ada.handin", ".kuberow/before-1/notes"} {

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -112,36 +111,4 @@ func archiveCluster(data string) error {
 		moved = append(moved, name)
 	}
 	return nil
-}
-
-// checkReplaceable allows a submission to replace only an earlier submission or an empty file.
-func checkReplaceable(path string) error {
-	info, err := os.Lstat(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	case err != nil:
-		return err
-	case info.Mode().IsRegular() && (info.Size() == 0 || isSubmission(path)):
-		return nil
-	}
-	return fmt.Errorf("%s already exists and is not a submission file; move it and submit again", path)
-}
-
-func isSubmission(path string) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	return startsAsSubmission(f)
-}
-
-func startsAsSubmission(file io.Reader) bool {
-	rows, err := decompress(file)
-	if err != nil {
-		return false
-	}
-	head, err := io.ReadAll(io.LimitReader(rows, int64(len(firstRow))))
-	return err == nil && string(head) == firstRow
 }

@@ -35,9 +35,6 @@ type Class struct {
 	onlyChecked   []Result // of the student's check, under titles that the grade lacks
 }
 
-// suffix is the extension of a submission file.
-const suffix = ".handin"
-
 // Grade grades the submissions in a file, folder or archive, each within a time limit.
 // It calls progress after each one. Use [Class.Err] to learn whether the checker worked.
 func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progress func(done, all int)) (*Class, error) {

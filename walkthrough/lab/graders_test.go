@@ -15,6 +15,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
 
@@ -144,7 +145,7 @@ func (l *Lab) playTrials(t *testing.T, student string, trials []trial) {
 			if early, err := setUp(); err != nil || len(early) > 0 {
 				t.Fatalf("doing nothing passes %q; error: %v", early, err)
 			}
-			file := filepath.Join(t.TempDir(), "work"+suffix)
+			file := filepath.Join(t.TempDir(), "work"+receipt.Suffix)
 			if err := l.try(t.Context(), &tr.answer, student, start, file); err != nil {
 				t.Fatal(err)
 			}

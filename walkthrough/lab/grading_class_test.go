@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"kuberow/internal/receipt"
 )
 
 func TestGradingCountsTheLatestSubmission(t *testing.T) {
-	submission := func(file string, cluster, revision int64) verdict {
+	submitted := func(file string, cluster, revision int64) verdict {
 		return verdict{Cluster: cluster, Revision: revision,
 			Handin: Handin{Student: "ada", File: file, Results: []Result{}}}
 	}
@@ -16,14 +18,14 @@ func TestGradingCountsTheLatestSubmission(t *testing.T) {
 		second verdict
 		want   string
 	}{
-		{"later", submission("ada-2", 1, 6), "[ada-2 with 0 notes]"},
-		{"earlier", submission("ada-2", 1, 4), "[ada with 0 notes]"},
-		{"identical", submission("ada-2", 1, 5), "[ada with 0 notes]"},
-		{"other cluster", submission("ada-2", 2, 6), "[ada with 1 notes ada-2 with 1 notes]"},
-		{"other student's file", submission("bob", 1, 6), "[ada with 1 notes bob with 2 notes]"},
+		{"later", submitted("ada-2", 1, 6), "[ada-2 with 0 notes]"},
+		{"earlier", submitted("ada-2", 1, 4), "[ada with 0 notes]"},
+		{"identical", submitted("ada-2", 1, 5), "[ada with 0 notes]"},
+		{"other cluster", submitted("ada-2", 2, 6), "[ada with 1 notes ada-2 with 1 notes]"},
+		{"other student's file", submitted("bob", 1, 6), "[ada with 1 notes bob with 2 notes]"},
 	} {
 		var class Class
-		class.addLatest([]verdict{submission("ada", 1, 5), c.second})
+		class.addLatest([]verdict{submitted("ada", 1, 5), c.second})
 		class.annotate(true)
 		var got []string
 		for _, h := range class.Handins {
@@ -31,10 +33,10 @@ func TestGradingCountsTheLatestSubmission(t *testing.T) {
 		}
 		expectText(t, c.name, got, c.want)
 	}
-	folders := Class{Handins: []Handin{submission("repository", 0, 0).Handin}}
+	folders := Class{Handins: []Handin{submitted("repository", 0, 0).Handin}}
 	folders.annotate(false)
 	expectText(t, "a folder's name", folders.Handins[0].Notes, "[]")
-	download := Class{Handins: []Handin{submission("upload", 0, 0).Handin}}
+	download := Class{Handins: []Handin{submitted("upload", 0, 0).Handin}}
 	download.Handins[0].Uploader.ID = "17"
 	download.annotate(true)
 	expectText(t, "a file that an LMS named", download.Handins[0].Notes, "[]")
@@ -95,7 +97,7 @@ func TestGradingReportsCopiesOnlyBeyondChance(t *testing.T) {
 	} {
 		var shared marks
 		for i := range c.shared {
-			shared.add("kv", []any{versionColumn: c.version, valueColumn: fmt.Sprintf(c.value, i)})
+			shared.add("kv", []any{receipt.VersionColumn: c.version, receipt.ValueColumn: fmt.Sprintf(c.value, i)})
 		}
 		class := Class{Handins: []Handin{{Student: "ada", Marks: shared}, {Student: "bob", Marks: shared}}}
 		class.findCopies()

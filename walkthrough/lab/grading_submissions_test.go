@@ -70,7 +70,7 @@ func TestGradingAcceptsOnlyStoredObjects(t *testing.T) {
 		{server.Agreed + "a", "{}", "", "<nil>"},
 		{server.Agreed + "a", "{", "", "unknown Kubernetes storage key"},
 	} {
-		row := []any{keyColumn: c.key, valueColumn: c.value, managedColumn: c.managed}
+		row := []any{receipt.KeyColumn: c.key, receipt.ValueColumn: c.value, receipt.ManagedColumn: c.managed}
 		expectText(t, c.key, checkObject(known, row), c.want)
 	}
 }
@@ -158,7 +158,7 @@ func TestGradingExportsDeletionsButNoPasswords(t *testing.T) {
 		UPDATE kv SET value = '"tool --password=example"' WHERE id = 1;
 		UPDATE kv SET value = NULL, version = 0 WHERE id = (SELECT max(id) FROM kv)`)
 	file := filepath.Join(t.TempDir(), "ada.handin")
-	must(t, SubmitTo(t.Context(), []*sqlx.DB{db}, file))
+	must(t, receipt.WriteFile(t.Context(), []*sqlx.DB{db}, file))
 	if rows := string(unpacked(t, file)); strings.Contains(rows, "sesame") || !strings.Contains(rows, "create secret") {
 		t.Error("the submission must have the command without its password")
 	}

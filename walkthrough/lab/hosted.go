@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/lms"
 )
 
@@ -42,7 +43,7 @@ func (l *Lab) GradeEach(ctx context.Context, files [][]byte, each time.Duration)
 	defer func() { _ = os.RemoveAll(dir) }()
 	uploads := make([]upload, len(files))
 	for i, file := range files {
-		uploads[i].path = filepath.Join(dir, fmt.Sprint(i, suffix))
+		uploads[i].path = filepath.Join(dir, fmt.Sprint(i, receipt.Suffix))
 		if err := os.WriteFile(uploads[i].path, file, 0o600); err != nil {
 			return nil, err
 		}

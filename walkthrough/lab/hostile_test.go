@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/labs"
 )
@@ -70,7 +71,7 @@ func handedInByAda(t testing.TB, l *lab.Lab, more ...string) lines {
 		}
 	}
 	var packed bytes.Buffer
-	if err := lab.Submit(t.Context(), d.Databases(), &packed); err != nil {
+	if err := receipt.Write(t.Context(), d.Databases(), &packed); err != nil {
 		t.Fatal(err)
 	}
 	z, err := gzip.NewReader(&packed)

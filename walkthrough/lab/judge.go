@@ -126,7 +126,7 @@ func (t *task) run(ctx context.Context, v *verdict) error {
 	if begin == nil {
 		return cmp.Or(err, errNotLab)
 	}
-	if err := CheckStudent(begin.Student); err != nil || t.LoadOnly {
+	if err := receipt.CheckStudent(begin.Student); err != nil || t.LoadOnly {
 		v.Description = fmt.Sprintf("%s, submitted by %s.\nThe student's changes follow revision %d.",
 			plain(begin.Lab, 64), plain(begin.Student, 64), begin.Revision)
 		return err

@@ -1,7 +1,7 @@
 package lab
 
 // Lessons and drills are submitted and graded like labs, with a receipt in place of the marker, and a rubric in place
-// of grade.sql. See package receipt.
+// of grade.sql. See [receipt.Receipt].
 
 import (
 	"context"
@@ -9,8 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -24,22 +22,10 @@ import (
 // FromRubric returns a lab that can only grade, and accepts the submissions of a lesson or drill.
 func FromRubric(r receipt.Rubric) *Lab { return &Lab{Name: r.Name, rubric: &r} }
 
-// SaveWork writes the submission file for a lesson or drill into dir, and returns its path.
-func SaveWork(w *receipt.Work, student, dir string) (string, error) {
-	if err := CheckStudent(student); err != nil {
-		return "", err
-	}
-	path := filepath.Join(dir, slug(student)+"-"+slug(w.Receipt.Exercise)+suffix)
-	return path, replaceSubmission(path, func(out io.Writer) error {
-		_, err := out.Write(w.File(student))
-		return err
-	})
-}
-
 // submittedStart identifies a submission by its receipt, or else by its marker. It returns nil if there is neither.
 func submittedStart(ctx context.Context, db *sqlx.DB) (*start, error) {
 	var text []byte
-	err := db.GetContext(ctx, &text, `SELECT text FROM `+receipt.Row)
+	err := db.GetContext(ctx, &text, `SELECT text FROM `+receipt.ReceiptRow)
 	if errors.Is(err, sql.ErrNoRows) {
 		return startOf(ctx, db)
 	}

@@ -3,7 +3,6 @@ package lab
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -49,7 +48,7 @@ const (
 	maxText     = 32 << 20 // that SQL may make of it
 )
 
-const receiptTable = `CREATE TABLE ` + receipt.Row + ` (text TEXT NOT NULL)`
+const receiptTable = `CREATE TABLE ` + receipt.ReceiptRow + ` (text TEXT NOT NULL)`
 
 // makeEmpty makes the file that each hand-in begins with.
 func makeEmpty(ctx context.Context, path string) error {
@@ -179,26 +178,14 @@ func fill(ctx context.Context, db *sqlx.DB, handin io.Reader, marks *marks) erro
 	return tx.Commit()
 }
 
-// firstRow is how the rows of every submission begin.
-const firstRow = `["store",`
-
-// decompress also accepts a file that a browser or mail program has already decompressed.
-func decompress(file io.Reader) (io.Reader, error) {
-	r := bufio.NewReader(file)
-	if head, _ := r.Peek(len(firstRow)); string(head) == firstRow {
-		return r, nil
-	}
-	return gzip.NewReader(r)
-}
-
 // insert reads line after line, within the limits.
 func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[string]*kinds.Resource, marks *marks) error {
-	packed, err := decompress(handin)
+	packed, err := receipt.Decompress(handin)
 	if err != nil {
 		return fmt.Errorf("not a submission file: %w", err)
 	}
 	inserts := map[string]*sql.Stmt{}
-	for _, table := range append([]string{receipt.Row}, handedIn...) {
+	for _, table := range append([]string{receipt.ReceiptRow}, receipt.Tables...) {
 		var columns int
 		if err := tx.GetContext(ctx, &columns, `SELECT count(*) FROM pragma_table_info(?)`, table); err != nil {
 			return err
@@ -223,7 +210,7 @@ func insert(ctx context.Context, tx *sqlx.Tx, handin io.Reader, byPrefix map[str
 		if err == nil && table == "kv" {
 			err = checkObject(byPrefix, row)
 		}
-		if table == "request" && len(row) == inferredColumn { // submitted before schema 5
+		if table == "request" && len(row) == receipt.InferredColumn { // submitted before schema 5
 			row = append(row, int64(0))
 		}
 		if err == nil {
@@ -269,16 +256,16 @@ func readRow(line []byte) (table string, row []any, err error) {
 
 // checkObject refuses what the API would not have written.
 func checkObject(byPrefix map[string]*kinds.Resource, row []any) error {
-	if len(row) <= managedColumn {
+	if len(row) <= receipt.ManagedColumn {
 		return errors.New("too few columns")
 	}
-	key, _ := row[keyColumn].(string)
-	value, text := row[valueColumn].(string)
-	managed, _ := row[managedColumn].(string)
+	key, _ := row[receipt.KeyColumn].(string)
+	value, text := row[receipt.ValueColumn].(string)
+	managed, _ := row[receipt.ManagedColumn].(string)
 	switch {
 	case managed != "" && !json.Valid([]byte(managed)):
 		return fmt.Errorf("the managedFields of %s are not valid JSON", key)
-	case row[valueColumn] == nil: // a deletion, or what the invariants refuse
+	case row[receipt.ValueColumn] == nil: // a deletion, or what the invariants refuse
 		return nil
 	case !text:
 		return fmt.Errorf("the value of %s is not an object", key)

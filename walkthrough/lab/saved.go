@@ -13,6 +13,7 @@ import (
 
 	"kuberow/internal/base/screen"
 	"kuberow/internal/datadir"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
 
@@ -45,7 +46,7 @@ func (l *Lab) findAttempts(ctx context.Context) (all []SavedAttempt) {
 	return all
 }
 
-func (l *Lab) folderOf(student string) string { return l.Name + "-" + slug(student) }
+func (l *Lab) folderOf(student string) string { return l.Name + "-" + receipt.Slug(student) }
 
 // studentIn returns "" unless dir holds a readable attempt at this lab. Opening any other folder reports its problem.
 func (l *Lab) studentIn(ctx context.Context, dir string) string {
@@ -55,7 +56,7 @@ func (l *Lab) studentIn(ctx context.Context, dir string) string {
 	}
 	defer db.Close()
 	s, err := startOf(ctx, db)
-	if err != nil || s == nil || s.Lab != l.Name || CheckStudent(s.Student) != nil {
+	if err != nil || s == nil || s.Lab != l.Name || receipt.CheckStudent(s.Student) != nil {
 		return ""
 	}
 	return s.Student
@@ -70,7 +71,7 @@ func (l *Lab) beginHere(ctx context.Context, student string, out io.Writer) (*pl
 		dir = "."
 	}
 	saved := l.findAttempts(ctx)
-	isOwn := func(a SavedAttempt) bool { return slug(a.Student) == slug(student) && !l.isRenamed(a) }
+	isOwn := func(a SavedAttempt) bool { return receipt.Slug(a.Student) == receipt.Slug(student) && !l.isRenamed(a) }
 	if i := slices.IndexFunc(saved, isOwn); i >= 0 {
 		dir = saved[i].Dir
 		fmt.Fprintf(out, "Resuming the lab of %s in %s%c\n", screen.Plain(saved[i].Student), dir, filepath.Separator)

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"kuberow/internal/base/archive"
+	"kuberow/internal/receipt"
 )
 
 // The limits of a search for submissions.
@@ -99,7 +100,7 @@ func search(ctx context.Context, from, tempDir string, keep func(found) error) (
 // looksLikeSubmission accepts a damaged file with the right extension, so that its student gets a row with the reason.
 func looksLikeSubmission(f archive.File) bool {
 	head, _ := f.Peek(f.Size()) // the next Read repeats an error
-	return startsAsSubmission(bytes.NewReader(head)) || strings.EqualFold(path.Ext(f.Path), suffix)
+	return receipt.Recognize(bytes.NewReader(head)) || strings.EqualFold(path.Ext(f.Path), receipt.Suffix)
 }
 
 func skipReason(reason error) string {

@@ -12,6 +12,7 @@ import (
 
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
+	"kuberow/internal/receipt"
 	"kuberow/internal/server"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/internal/escape"
@@ -26,7 +27,7 @@ var aside = lazyregexp.New("(?m)^> Start with `kuberow lab start .*\n\n?")
 
 // Work opens the terminal of a student, and returns when it has ended.
 func (l *Lab) Work(ctx context.Context, student string, on screen.Screen, out io.Writer) (err error) {
-	if err := CheckStudent(student); err != nil {
+	if err := receipt.CheckStudent(student); err != nil {
 		return err
 	}
 	ctx, done := play.Attended(ctx)
@@ -84,7 +85,7 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 	if l.Manifests {
 		return nil, ErrManifests
 	}
-	if err := CheckStudent(student); err != nil {
+	if err := receipt.CheckStudent(student); err != nil {
 		return nil, err
 	}
 	old, err := claimFolder(ctx, dir)
@@ -105,7 +106,7 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 		return l.reset(ctx, d, student)
 	case whose == nil:
 		err = l.attempt(student, d.Databases()...).begin(ctx, d)
-	case whose.Lab != l.Name || slug(whose.Student) != slug(student):
+	case whose.Lab != l.Name || receipt.Slug(whose.Student) != receipt.Slug(student):
 		err = fmt.Errorf("%s already contains lab %s for student %s; use another directory",
 			dir, screen.Plain(whose.Lab), screen.Plain(whose.Student))
 	}

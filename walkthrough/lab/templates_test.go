@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/play"
 )
 
@@ -36,7 +37,7 @@ func TestUndoneTemplatesLosePoints(t *testing.T) {
 			_, err := l.tryStart(t.Context(), "ada", start)
 			must(t, err)
 			solved := t.TempDir()
-			must(t, l.try(t.Context(), &l.answers()[0], "ada", start, filepath.Join(solved, "work"+suffix)))
+			must(t, l.try(t.Context(), &l.answers()[0], "ada", start, filepath.Join(solved, "work"+receipt.Suffix)))
 
 			workloads := changedWorkloads(t, solved)
 			changesNone := slices.Contains([]string{"detective", "split", "stuck-deletion"}, name)
@@ -142,7 +143,7 @@ func (l *Lab) lostWith(t *testing.T, solved string, workloads ...changedWorkload
 		}
 		return nil
 	}}
-	file := filepath.Join(t.TempDir(), "work"+suffix)
+	file := filepath.Join(t.TempDir(), "work"+receipt.Suffix)
 	must(t, l.try(t.Context(), &rewrite, "ada", solved, file))
 	results, err := l.gradeFile(t.Context(), file)
 	must(t, err)

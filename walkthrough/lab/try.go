@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/internal/datadir"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/play"
 )
@@ -81,7 +82,7 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	files := make([]upload, len(answers))
 	err = all(len(answers), func(i int) error {
 		student := students[i%len(students)]
-		files[i].path = filepath.Join(dir, answers[i].kind, student+suffix)
+		files[i].path = filepath.Join(dir, answers[i].kind, student+receipt.Suffix)
 		if err := l.try(ctx, &answers[i], student, filepath.Join(dir, student), files[i].path); err != nil {
 			return fmt.Errorf("run %s: %w", answers[i].kind, err)
 		}
@@ -147,8 +148,8 @@ func (l *Lab) tryStart(ctx context.Context, student, dir string) (early []string
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
-	untouched := dir + suffix
-	if err := SubmitTo(ctx, d.Databases(), untouched); err != nil {
+	untouched := dir + receipt.Suffix
+	if err := receipt.WriteFile(ctx, d.Databases(), untouched); err != nil {
 		return nil, err
 	}
 	if l.files["check.sql"] != nil {
@@ -181,7 +182,7 @@ func (l *Lab) try(ctx context.Context, answer *answer, student, start, handin st
 	if err := a.within(d, files, func() error { return a.typeAll(ctx, d, linesOf(answer.typed), answer.by) }); err != nil {
 		return err
 	}
-	return SubmitTo(ctx, d.Databases(), handin)
+	return receipt.WriteFile(ctx, d.Databases(), handin)
 }
 
 // copyCluster copies what a cluster goes on from. Members also need the keys by which they know each other.

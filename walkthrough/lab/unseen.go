@@ -8,7 +8,7 @@ import (
 	"kuberow/internal/base/lazyregexp"
 )
 
-// unseen maps tables and views that have rows in a running cluster to what a submission lacks for them: see handedIn.
+// unseen maps tables and views that have rows in a running cluster to what a submission lacks for them.
 var unseen = map[string]string{
 	"container_log":       "logs",
 	"volume_file":         "files",

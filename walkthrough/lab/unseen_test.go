@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kuberow/internal/receipt"
 )
 
 func TestAuthorIsToldWhatSubmissionsLack(t *testing.T) {
@@ -28,7 +30,7 @@ func TestAuthorIsToldWhatSubmissionsLack(t *testing.T) {
 		}
 	}
 	for table := range unseen {
-		if slices.Contains(handedIn, table) {
+		if slices.Contains(receipt.Tables, table) {
 			t.Errorf("a submission has %s", table)
 		}
 	}

@@ -7,11 +7,10 @@ import (
 	"strings"
 
 	"kuberow/internal/receipt"
-	"kuberow/walkthrough/lab"
 	"kuberow/walkthrough/play"
 )
 
-// Rubric returns what [lab.FromRubric] needs to grade the lesson.
+// Rubric returns what lab.FromRubric needs to grade the lesson.
 func (l *Lesson) Rubric() receipt.Rubric {
 	r := receipt.Rubric{Name: l.Name, Version: l.identity, Checksums: l.knownChecksums(), Names: map[string][]string{}}
 	if l.source == "" {
@@ -34,7 +33,7 @@ func (a *Attempt) work(ctx context.Context) (*receipt.Work, error) {
 		return a.solvedWork, nil
 	}
 	var history bytes.Buffer
-	if err := lab.Submit(ctx, a.Desk.Databases(), &history); err != nil {
+	if err := receipt.Write(ctx, a.Desk.Databases(), &history); err != nil {
 		return nil, err
 	}
 	r := receipt.Receipt{

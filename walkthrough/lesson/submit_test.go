@@ -15,7 +15,7 @@ import (
 // graded returns the feedback for a submission.
 func graded(t *testing.T, by *lab.Lab, w *receipt.Work) string {
 	t.Helper()
-	file, err := lab.SaveWork(w, "Ada", t.TempDir())
+	file, err := w.Save("Ada", t.TempDir())
 	must(t, err)
 	return gradedFile(t, by, file)
 }

@@ -57,19 +57,19 @@ func (h *host) settled(ctx context.Context) *play.Desk {
 }
 
 func (h *host) submitLab(ctx context.Context, _ play.Request) play.Reply {
-	var submission bytes.Buffer
-	if err := lab.Submit(ctx, h.settled(ctx).Databases(), &submission); err != nil {
+	var file bytes.Buffer
+	if err := receipt.Write(ctx, h.settled(ctx).Databases(), &file); err != nil {
 		return submitted(err)
 	}
-	return submitted(h.offer(submission.Bytes()))
+	return submitted(h.offer(file.Bytes()))
 }
 
 // offer announces a submission to the hub, which then fetches it.
-func (h *host) offer(submission []byte) error {
-	err := replaceFile(filepath.Join(h.dir, submissionFile), submission)
+func (h *host) offer(file []byte) error {
+	err := replaceFile(filepath.Join(h.dir, submissionFile), file)
 	if err == nil {
 		h.update(func(s *state) {
-			s.Submission = fmt.Sprintf("%x", sha256.Sum256(submission))
+			s.Submission = fmt.Sprintf("%x", sha256.Sum256(file))
 			s.Delivered = s.Solved
 		})
 	}
@@ -111,11 +111,11 @@ func (h *host) serveSnapshot(w http.ResponseWriter, r *http.Request, s *shell) e
 	}
 	desk := h.settled(ctx)
 	if h.traits.ManualSubmit {
-		var submission bytes.Buffer
-		if err := lab.Submit(ctx, desk.Databases(), &submission); err != nil {
+		var file bytes.Buffer
+		if err := receipt.Write(ctx, desk.Databases(), &file); err != nil {
 			return err
 		}
-		_, err := submission.WriteTo(w)
+		_, err := file.WriteTo(w)
 		return err
 	}
 	if s.actions[play.Submit] == nil {
@@ -137,7 +137,7 @@ func (h *host) serveSnapshot(w http.ResponseWriter, r *http.Request, s *shell) e
 // serveHistory adds a receipt, without which only a lab's history is a submission.
 func (h *host) serveHistory(w http.ResponseWriter, r *http.Request, s *shell) error {
 	var history bytes.Buffer
-	if err := lab.Submit(r.Context(), s.desk.Databases(), &history); err != nil {
+	if err := receipt.Write(r.Context(), s.desk.Databases(), &history); err != nil {
 		return err
 	}
 	_, err := w.Write((&receipt.Work{History: history.Bytes()}).File(h.student))

@@ -1,6 +1,7 @@
-package lab
+package receipt
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"strings"
@@ -8,8 +9,6 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
-
-	"kuberow/internal/receipt"
 )
 
 const (
@@ -31,13 +30,14 @@ func CheckStudent(name string) error {
 	return nil
 }
 
-// slug derives a file name from a student's name: Ada Lovelace becomes ada.lovelace.
+// Slug derives a file name from a student's name: Ada Lovelace becomes ada.lovelace.
 // The names that earlier releases accepted stay as they are, so their folders are found again.
-func slug(student string) string {
+func Slug(student string) string {
 	dotted := norm.NFC.String(strings.ToLower(strings.Join(strings.Fields(student), ".")))
-	name := strings.TrimLeft(receipt.FileStem(dotted), "._-@+")
+	name := strings.TrimLeft(FileStem(dotted), "._-@+")
 	if name == "" || len(name) > maxSlugBytes {
-		return fmt.Sprintf("%s%x", strings.ToValidUTF8(name[:min(len(name), maxSlugBytes)], ""), hash(dotted)[:4])
+		sum := sha256.Sum256([]byte(dotted))
+		return fmt.Sprintf("%s%x", strings.ToValidUTF8(name[:min(len(name), maxSlugBytes)], ""), sum[:4])
 	}
 	return name
 }

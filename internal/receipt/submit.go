@@ -1,4 +1,4 @@
-package lab
+package receipt
 
 import (
 	"bufio"
@@ -6,20 +6,15 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/jmoiron/sqlx"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/internal/base/atomicfile"
-	"kuberow/internal/datadir"
 	"kuberow/internal/encryption"
 	"kuberow/internal/redact"
 	"kuberow/sqlstore"
@@ -29,94 +24,27 @@ import (
 // it, no Raft log but for what was overwritten there, no key, and nothing that follows from other rows. Of a Secret it has names and hashes. The hashes have a salt that nobody
 // keeps: within the file equal values look equal, and outside of it nobody can guess a short one.
 
-// handedIn are the rows that a hand-in has, in this order. Of the other tables, live, label, field, owner and resource follow from these, and the rest
+// Tables are the rows that a hand-in has, in this order. Of the other tables, live, label, field, owner and resource follow from these, and the rest
 // is a member's own. raft_overwritten is, too, but no other row tells what was lost: the hand-in has that of all members.
 // volume_file and container_log stay out, because they may contain secrets.
-var handedIn = []string{"store", "lease", "request", "kv", overwritten}
+var Tables = []string{"store", "lease", "request", "kv", overwritten}
 
 const overwritten = "raft_overwritten"
 
 // The columns of kv that are looked into.
 const (
-	keyColumn     = 3
-	versionColumn = 5
-	valueColumn   = 7
-	managedColumn = 8
+	KeyColumn     = 3
+	VersionColumn = 5
+	ValueColumn   = 7
+	ManagedColumn = 8
 )
 
-// inferredColumn is the position of request.cause_inferred.
-const inferredColumn = 16
+// InferredColumn is the position of request.cause_inferred.
+const InferredColumn = 16
 
-// patience is for a cluster that never settles: a busy machine needs many seconds for what one line causes.
-const patience = time.Minute
-
-// HandIn writes the hand-in of a data directory's cluster into the folder where one is, when all that the student's last lines caused has settled, or
-// after a while.
-func HandIn(ctx context.Context, dir string, settled func(ctx context.Context, revision int64) (bool, error)) (name string, size int64, err error) {
-	return handIn(ctx, dir, "", settled)
-}
-
-func handIn(
-	ctx context.Context, dir, into string, settled func(context.Context, int64) (bool, error),
-) (name string, size int64, err error) {
-	notHere := fmt.Errorf("no lab was started in %s; run this command in the lab's shell or folder", dir)
-	if _, err := os.Stat(dir); err != nil {
-		return "", 0, notHere
-	}
-	servers, err := datadir.MemberDirs(dir)
-	if err != nil {
-		return "", 0, err
-	}
-	var files []*sqlx.DB
-	for _, member := range servers {
-		db, err := datadir.OpenToRead(member)
-		if err != nil {
-			return "", 0, err
-		}
-		defer db.Close()
-		files = append(files, db)
-	}
-	db := files[0]
-	whose, err := startOf(ctx, db)
-	if err != nil {
-		return "", 0, err
-	}
-	if whose == nil {
-		return "", 0, notHere
-	}
-	if err := CheckStudent(whose.Student); err != nil {
-		return "", 0, err
-	}
-	if whose.Forgotten {
-		return "", 0, errors.New("the history needed for grading was compacted; start over with kuberow lab reset")
-	}
-	var typed []int64
-	if err := db.SelectContext(ctx, &typed, `SELECT DISTINCT origin FROM request WHERE command <> '' ORDER BY origin DESC LIMIT 10`); err != nil {
-		return "", 0, fmt.Errorf("find the most recent commands: %w", err)
-	}
-	for end := time.Now().Add(patience); len(typed) > 0 && time.Now().Before(end); {
-		done, err := settled(ctx, typed[0])
-		if err != nil {
-			return "", 0, err
-		}
-		if done {
-			typed = typed[1:]
-		}
-	}
-	name = filepath.Join(into, slug(whose.Student)+suffix)
-	if err := SubmitTo(ctx, files, name); err != nil {
-		return "", 0, err
-	}
-	info, err := os.Stat(name)
-	if err != nil {
-		return "", 0, fmt.Errorf("check the submission file: %w", err)
-	}
-	return name, info.Size(), nil
-}
-
-// SubmitTo writes the file that a student hands in; it is there whole, or as it was.
-func SubmitTo(ctx context.Context, members []*sqlx.DB, path string) error {
-	return replaceSubmission(path, func(out io.Writer) error { return Submit(ctx, members, out) })
+// WriteFile writes the file that a student hands in; it is there whole, or as it was.
+func WriteFile(ctx context.Context, members []*sqlx.DB, path string) error {
+	return replaceSubmission(path, func(out io.Writer) error { return Write(ctx, members, out) })
 }
 
 func replaceSubmission(path string, write func(io.Writer) error) error {
@@ -126,8 +54,8 @@ func replaceSubmission(path string, write func(io.Writer) error) error {
 	return atomicfile.WriteFunc(path, write, atomicfile.Options{})
 }
 
-// Submit writes what a student hands in, as of one moment. The members of a cluster have the same history, but one may be behind.
-func Submit(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
+// Write writes what a student hands in, as of one moment. The members of a cluster have the same history, but one may be behind.
+func Write(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
 	newest, others, err := split(ctx, members)
 	if err != nil {
 		return err
@@ -145,7 +73,7 @@ func Submit(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
 	lines := json.NewEncoder(buffered)
 	lines.SetEscapeHTML(false)
 	salt := []byte(rand.Text())
-	for _, table := range handedIn {
+	for _, table := range Tables {
 		if err := writeRows(ctx, tx, table, salt, lines); err != nil {
 			return fmt.Errorf("export table %s: %w", table, err)
 		}
@@ -202,8 +130,8 @@ func writeRows(ctx context.Context, db sqlx.QueryerContext, table string, salt [
 		if table == overwritten {
 			row[0] = nil // each member counts its own
 		}
-		if table == "kv" && row[valueColumn] != nil {
-			if row[valueColumn], err = hashed(row[keyColumn].(string), row[valueColumn].(string), salt); err != nil {
+		if table == "kv" && row[ValueColumn] != nil {
+			if row[ValueColumn], err = hashed(row[KeyColumn].(string), row[ValueColumn].(string), salt); err != nil {
 				return err
 			}
 		}
