@@ -42,9 +42,9 @@ func TestCorrectionMustGradeStoredWork(t *testing.T) {
 
 func TestTrialSampleSpansTheScores(t *testing.T) {
 	for size := 1; size < 40; size++ {
-		grades := []grade{{}, {counted: submission{ID: 1, Graded: true}}}
+		grades := []grade{{}, {counted: submissionRow{ID: 1, Graded: true}}}
 		for i := range size {
-			grades = append(grades, grade{counted: submission{ID: 1, Points: float64(size - i), Maximum: 40}})
+			grades = append(grades, grade{counted: submissionRow{ID: 1, Points: float64(size - i), Maximum: 40}})
 		}
 		seen := map[int]bool{}
 		for _, g := range trialSample(grades) {

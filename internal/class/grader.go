@@ -49,8 +49,8 @@ func (h *hub) gradePending() error {
 
 // nextBatch returns submissions of one assignment, ordered by student and then by age. It never divides a student's,
 // so that no score comes from two versions of the assignment.
-func nextBatch(pending []submission) (batch []submission) {
-	byPair := map[pair][]submission{}
+func nextBatch(pending []submissionRow) (batch []submissionRow) {
+	byPair := map[pair][]submissionRow{}
 	for _, one := range pending {
 		byPair[one.pair] = append(byPair[one.pair], one)
 	}
@@ -64,7 +64,7 @@ func nextBatch(pending []submission) (batch []submission) {
 	return batch
 }
 
-func (h *hub) gradeBatch(a *assignment, batch []submission) (err error) {
+func (h *hub) gradeBatch(a *assignment, batch []submissionRow) (err error) {
 	names := make([]string, len(batch))
 	files := make([][]byte, len(batch))
 	for i, one := range batch {
@@ -94,7 +94,7 @@ func (h *hub) gradeBatch(a *assignment, batch []submission) (err error) {
 }
 
 // storeResults records one change of the score for neighbors in the batch that have the same student and cause.
-func (h *hub) storeResults(tx *sqlx.Tx, batch []submission, results []lab.Handin) error {
+func (h *hub) storeResults(tx *sqlx.Tx, batch []submissionRow, results []lab.Handin) error {
 	for next := 0; next < len(batch); {
 		first := batch[next]
 		write := func() error {

@@ -31,8 +31,8 @@ type grade struct {
 
 	person      lab.Person
 	record      record
-	submissions []submission
-	counted     submission // the zero value if there is none
+	submissions []submissionRow
+	counted     submissionRow // the zero value if there is none
 }
 
 // grades returns one grade for each assignment and student, ordered by assignment.
@@ -57,7 +57,7 @@ func (h *hub) grades(assignments []*assignment, students ...*student) ([]grade, 
 	if err != nil {
 		return nil, err
 	}
-	submitted := map[pair][]submission{}
+	submitted := map[pair][]submissionRow{}
 	for _, one := range all {
 		submitted[one.pair] = append(submitted[one.pair], one)
 	}
@@ -102,9 +102,9 @@ func (s *student) newGrade(a *assignment, now int64) grade {
 	return g
 }
 
-func (g *grade) setScore(counts counting, all []submission) {
+func (g *grade) setScore(counts counting, all []submissionRow) {
 	g.submissions = all
-	g.Grading = slices.ContainsFunc(all, func(one submission) bool { return !one.Graded })
+	g.Grading = slices.ContainsFunc(all, func(one submissionRow) bool { return !one.Graded })
 	if len(all) > 0 {
 		g.counted = counts.choose(all)
 	}
@@ -143,12 +143,12 @@ func (g *grade) withheld() grade {
 // feedback is a grade with its details.
 type feedback struct {
 	grade
-	Record      record        `json:"record"`
-	Submissions []submission  `json:"submissions"`
-	Counted     int64         `json:"counted"` // the ID of the one that Results and Notes belong to
-	Results     []lab.Result  `json:"results"`
-	Notes       []string      `json:"notes"`
-	Changes     []scoreChange `json:"changes"`
+	Record      record          `json:"record"`
+	Submissions []submissionRow `json:"submissions"`
+	Counted     int64           `json:"counted"` // the ID of the one that Results and Notes belong to
+	Results     []lab.Result    `json:"results"`
+	Notes       []string        `json:"notes"`
+	Changes     []scoreChange   `json:"changes"`
 }
 
 func (h *hub) feedback(s *student, a *assignment) (f feedback, err error) {

@@ -12,25 +12,25 @@ import (
 )
 
 func (c *course) adasWork() []byte {
-	_, file, err := c.file(submission{ID: 1})
+	_, file, err := c.file(submissionRow{ID: 1})
 	check(c.t, err)
 	return file
 }
 
 func TestWhichSubmissionCounts(t *testing.T) {
-	own := func(points float64) submission { return submission{Points: points, Maximum: 9} }
-	collected := func(points float64) submission { return submission{Points: points, Maximum: 9, Collected: true} }
+	own := func(points float64) submissionRow { return submissionRow{Points: points, Maximum: 9} }
+	collected := func(points float64) submissionRow { return submissionRow{Points: points, Maximum: 9, Collected: true} }
 	for _, c := range []struct {
-		all          []submission
+		all          []submissionRow
 		latest, best int
 	}{
-		{[]submission{own(9), own(2)}, 1, 0},
-		{[]submission{own(5), collected(0)}, 0, 0},
-		{[]submission{own(5), collected(5)}, 0, 0},
-		{[]submission{own(9), own(2), collected(5)}, 2, 0},
-		{[]submission{collected(5), own(2)}, 1, 0},
-		{[]submission{own(0), {}}, 1, 0},
-		{[]submission{{}, collected(0)}, 1, 1},
+		{[]submissionRow{own(9), own(2)}, 1, 0},
+		{[]submissionRow{own(5), collected(0)}, 0, 0},
+		{[]submissionRow{own(5), collected(5)}, 0, 0},
+		{[]submissionRow{own(9), own(2), collected(5)}, 2, 0},
+		{[]submissionRow{collected(5), own(2)}, 1, 0},
+		{[]submissionRow{own(0), {}}, 1, 0},
+		{[]submissionRow{{}, collected(0)}, 1, 1},
 	} {
 		if countLatest.choose(c.all) != c.all[c.latest] || countBest.choose(c.all) != c.all[c.best] {
 			t.Errorf("%+v: got %+v and %+v", c, countLatest.choose(c.all), countBest.choose(c.all))

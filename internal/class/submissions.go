@@ -25,8 +25,8 @@ type pair struct {
 	Assignment int64 `json:"assignment"`
 }
 
-// submission is a row of its table and of submission_detail, without the large columns.
-type submission struct {
+// submissionRow is a row of the tables submission and submission_detail, without the large columns.
+type submissionRow struct {
 	pair
 	ID            int64   `json:"id"`
 	ReceivedAt    int64   `json:"receivedAt" db:"received_at"`
@@ -40,11 +40,11 @@ type submission struct {
 }
 
 // submissions returns the oldest first.
-func (h *hub) submissions(where string, args ...any) ([]submission, error) {
+func (h *hub) submissions(where string, args ...any) ([]submissionRow, error) {
 	return selectSubmissions(h.db, where, args...)
 }
 
-func selectSubmissions(db sqlx.Queryer, where string, args ...any) (all []submission, err error) {
+func selectSubmissions(db sqlx.Queryer, where string, args ...any) (all []submissionRow, err error) {
 	err = sqlx.Select(db, &all, `SELECT id, student, assignment, received_at, collected, after_solution,
 		result IS NOT NULL AS graded, coalesce(points, 0) AS points, coalesce(maximum, 0) AS maximum,
 		coalesce(note, 'being graded') AS note,
@@ -56,7 +56,7 @@ func selectSubmissions(db sqlx.Queryer, where string, args ...any) (all []submis
 
 // choose returns the submission that counts, of at least one. Collected work never lowers a score, because a student
 // may have gone on experimenting after submitting.
-func (c counting) choose(all []submission) submission {
+func (c counting) choose(all []submissionRow) submissionRow {
 	chosen := all[0]
 	for _, next := range all[1:] {
 		better := chosen.Maximum == 0 || next.Maximum > 0 && next.Points > chosen.Points
@@ -113,28 +113,28 @@ func (h *hub) addSubmission(tx *sqlx.Tx, p pair, file []byte, collected bool) er
 }
 
 // obsoleteAmong returns the submissions to delete before one is added. None of them could count under either rule.
-func obsoleteAmong(all []submission) []submission {
-	var lastOwn submission
+func obsoleteAmong(all []submissionRow) []submissionRow {
+	var lastOwn submissionRow
 	for _, one := range all {
 		if !one.Collected {
 			lastOwn = one
 		}
 	}
 	old := slices.Clone(all[:max(0, len(all)+1-submissionsKept)])
-	return slices.DeleteFunc(old, func(one submission) bool {
+	return slices.DeleteFunc(old, func(one submissionRow) bool {
 		return !one.Graded || one == lastOwn || one == countBest.choose(all) || one == countLatest.choose(all)
 	})
 }
 
 // file returns a submission's file, and the student's name that it must contain.
-func (h *hub) file(one submission) (name string, file []byte, err error) {
+func (h *hub) file(one submissionRow) (name string, file []byte, err error) {
 	err = h.db.QueryRow(`SELECT work_name, file FROM submission JOIN student ON student.id = student
 		WHERE submission.id = ?`, one.ID).Scan(&name, &file)
 	return name, file, err
 }
 
 // result returns what the grader found. It is empty for an ungraded submission.
-func (h *hub) result(one submission) (result lab.Handin, err error) {
+func (h *hub) result(one submissionRow) (result lab.Handin, err error) {
 	var text, marks []byte
 	err = h.db.QueryRow(`SELECT coalesce(result, '{}'), coalesce(marks, 'null')
 		FROM submission JOIN submission_detail USING (id) WHERE id = ?`, one.ID).Scan(&text, &marks)
