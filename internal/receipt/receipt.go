@@ -6,6 +6,8 @@
 // That is all that a lab needs. The checks of the other exercises send requests, which a grader that only reads a
 // submission cannot repeat. Their history is therefore followed by a [Receipt] with the results that the student's
 // machine saw. The grader compares it with a [Rubric], and repeats the checks that are queries.
+//
+// grading.go has the few things that the graders in the packages lab and manifestgrade share.
 package receipt
 
 import (

@@ -12,8 +12,10 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/dbfile"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/gradeviews"
 	"kuberow/walkthrough/internal/sqlquery"
+	"kuberow/walkthrough/manifestgrade"
 )
 
 // CompileQueries returns an error if grade.sql or check.sql cannot work for any submission, as with a misspelled table
@@ -47,13 +49,13 @@ func (l *Lab) compile(ctx context.Context, query string) error {
 	}
 	defer func() { _ = db.Close() }()
 	if l.Manifests {
-		if _, err := db.ExecContext(ctx, stepsTable); err != nil {
+		if _, err := db.ExecContext(ctx, manifestgrade.StepsTable); err != nil {
 			return err
 		}
 	}
 	query = gradeviews.Prepend(query)
 	var columns []string
-	limits := sqlquery.Limits{RowBytes: maxText}
+	limits := sqlquery.Limits{RowBytes: receipt.MaxText}
 	err = sqlquery.Read(ctx, db.DB, sqlquery.WithoutRows(query), limits, func(rows *sql.Rows) (err error) {
 		columns, err = rows.Columns()
 		return err

@@ -9,19 +9,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/jmoiron/sqlx"
 
-	"kuberow/internal/base/screen"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/criteria"
 	"kuberow/walkthrough/internal/manifests"
 	"kuberow/walkthrough/play"
-)
-
-const (
-	maxDifferences = 20   // that one criterion lists
-	maxSeen        = 1000 // for the same differences on one line
 )
 
 func (l *Lab) parseCriteria() (err error) {
@@ -68,10 +62,6 @@ func (l *Lab) requireGrader() error {
 // HasHiddenCriteria reports whether lab.yaml has a criterion that students must not see.
 func (l *Lab) HasHiddenCriteria() bool { return slices.ContainsFunc(l.criteria, isHidden) }
 
-func (l *Lab) hidesCommands() bool {
-	return slices.ContainsFunc(l.criteria, func(c criteria.Criterion) bool { return c.Hidden && c.Run != nil })
-}
-
 func isHidden(c criteria.Criterion) bool { return c.Hidden }
 
 // checkCriteria returns those that students get.
@@ -82,61 +72,10 @@ func (l *Lab) checkCriteria() []criteria.Criterion {
 	return nil
 }
 
-// criterionOf returns nil for a row of the query.
-func (l *Lab) criterionOf(r Result) *criteria.Criterion {
-	if i := slices.IndexFunc(l.criteria, func(c criteria.Criterion) bool { return c.Name == r.Criterion }); i >= 0 {
-		return &l.criteria[i]
-	}
-	return nil
-}
-
-// An observation is what was found for a criterion, or for a part of it.
-type observation struct {
-	failed bool
-	lines  []feedbackLine
-}
-
-// A feedbackLine may be about a place in a manifest.
-type feedbackLine struct{ place, text string }
-
-// A locator returns the zero value if a difference has no place in a manifest.
-type locator func(*criteria.Object, criteria.Difference) manifests.Location
-
-func observationOf(o criteria.Outcome, locate locator) observation {
-	seen := observation{failed: !o.Passed, lines: []feedbackLine{{text: o.Summary}}}
-	for _, d := range o.Differences[:min(len(o.Differences), maxDifferences)] {
-		at := locate(o.Object, d)
-		if at.Omitted && d.IsSet && d.Path[0].Name != "status" {
-			d.Text += " (the manifest does not set it)"
-		}
-		seen.lines = append(seen.lines, feedbackLine{at.Place, d.Text})
-	}
-	if more := len(o.Differences) - maxDifferences; more > 0 {
-		seen.lines = append(seen.lines, feedbackLine{text: fmt.Sprintf("and %d more", more)})
-	}
-	return seen
-}
-
-// resultOf shows the parts that failed, or all of them if none did.
-func (a *attempt) resultOf(c criteria.Criterion, parts ...observation) Result {
-	failures := slices.DeleteFunc(slices.Clone(parts), func(o observation) bool { return !o.failed })
-	r := Result{Criterion: c.Name, Passed: len(failures) == 0, Hint: a.names.Replace(c.Hint)}
+func (a *attempt) resultOf(c criteria.Criterion, seen criteria.Observation) Result {
+	r := Result{Criterion: c.Name, Hint: a.names.Replace(c.Hint)}
+	r.Passed, r.Seen, r.Details = criteria.Combine(seen)
 	r.setWorth(c.Points)
-	if !r.Passed {
-		parts = failures
-	}
-	var texts, details []string
-	for _, part := range parts {
-		for _, line := range part.lines {
-			texts = append(texts, line.text)
-			details = append(details, screen.Plain(strings.TrimPrefix(line.place+": "+line.text, ": ")))
-		}
-	}
-	texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
-	r.Seen = screen.Cut(strings.ReplaceAll(strings.Join(texts, "; "), ":; ", ": "), maxSeen)
-	if !r.Passed {
-		r.Details = strings.Join(details, "\n")
-	}
 	if title := a.names.Replace(c.Name); title != c.Name {
 		r.Title = title
 	}
@@ -152,9 +91,9 @@ func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Re
 	for _, c := range a.criteria {
 		outcome, err := c.Expect.With(a.names.Replace).Judge(ctx, db)
 		if err != nil {
-			return nil, nil, fmt.Errorf(unanswered+"%w", err)
+			return nil, nil, fmt.Errorf(receipt.CheckerFailed+"%w", err)
 		}
-		results = append(results, a.resultOf(c, observationOf(outcome, nowhere)))
+		results = append(results, a.resultOf(c, outcome.Observation(nowhere)))
 		doubt = cmp.Or(doubt, outcome.Doubt)
 	}
 	return results, doubt, nil
@@ -170,8 +109,9 @@ func (a *attempt) withQuery(ctx context.Context, db *sqlx.DB, results []Result) 
 		return nil, err
 	}
 	for _, row := range rows {
-		if a.criterionOf(row) != nil {
-			return nil, fmt.Errorf(unanswered+"both lab.yaml and the query have the criterion %q", row.Criterion)
+		if slices.ContainsFunc(a.criteria, func(c criteria.Criterion) bool { return c.Name == row.Criterion }) {
+			const reason = "both lab.yaml and the query have the criterion %q"
+			return nil, fmt.Errorf(receipt.CheckerFailed+reason, row.Criterion)
 		}
 	}
 	return append(results, rows...), nil

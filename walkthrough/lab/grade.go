@@ -17,7 +17,9 @@ import (
 	"time"
 
 	"kuberow/internal/base/process"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/manifests"
+	"kuberow/walkthrough/manifestgrade"
 )
 
 // Grading a class: a process for each hand-in (judge.go), as many at a time as there are cores. Whatever one can do to us, the next is graded.
@@ -78,7 +80,7 @@ func (l *Lab) gradeFile(ctx context.Context, path string) ([]Result, error) {
 func (c *Class) Err() error {
 	var reasons []string
 	for _, h := range c.Handins {
-		for _, prefix := range []string{unanswered, timedOut, outOfMemory} {
+		for _, prefix := range []string{receipt.CheckerFailed, timedOut, outOfMemory} {
 			if strings.HasPrefix(h.Refused, prefix) {
 				reasons = append(reasons, h.Refused)
 			}
@@ -174,13 +176,13 @@ func judged(ctx context.Context, each time.Duration, t *task) (v verdict) {
 		h.Refused = fmt.Sprintf(timedOut+" after %s; increase --timeout", each)
 	case errors.As(err, &ended) && ended.ExitCode() == outOfRoom:
 		h.Refused = fmt.Sprintf(outOfMemory+"; the limit is %d MB", maxMemory>>20)
-	case errors.As(err, &ended) && ended.ExitCode() == tooManyPods:
-		h.Refused = fmt.Sprintf("it exceeds the limit of %d pods", maxPods)
+	case errors.As(err, &ended) && ended.ExitCode() == manifestgrade.ExitTooManyPods:
+		h.Refused = fmt.Sprintf("it exceeds the limit of %d pods", manifestgrade.MaxPods)
 	case err != nil:
 		first, _, _ := strings.Cut(wrong.String(), "\n")
-		h.Refused = unanswered + said(cmp.Or(first, err.Error()))
+		h.Refused = receipt.CheckerFailed + said(cmp.Or(first, err.Error()))
 	default:
-		h.Refused = unanswered + unreadable.Error()
+		h.Refused = receipt.CheckerFailed + unreadable.Error()
 	}
 	return v
 }
@@ -219,7 +221,7 @@ func (c *Class) agree() {
 	}
 	for i := range c.Handins {
 		if h := &c.Handins[i]; h.Refused == "" && asked(h) != most {
-			h.Results, h.Points, h.Refused = nil, 0, unanswered+"grade.sql returned different criteria, or a different order, than for the other submissions"
+			h.Results, h.Points, h.Refused = nil, 0, receipt.CheckerFailed+"grade.sql returned different criteria, or a different order, than for the other submissions"
 		}
 	}
 }

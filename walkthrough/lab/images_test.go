@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-
-	"kuberow/internal/base/imagemodel"
 )
 
 const describingLab = `
@@ -77,22 +75,5 @@ func TestInvalidImagesAreRejected(t *testing.T) {
 	_, err := readDescribingLab(strings.Replace(describingLab, "8080", "0", 1))
 	if err == nil || !strings.Contains(err.Error(), "lab.yaml of described: images: */heron: the port 0") {
 		t.Errorf("got %v", err)
-	}
-}
-
-func TestManifestsWithADescribedImage(t *testing.T) {
-	l := mustOpen(t, manifestLab)
-	l.Images = imagemodel.Descriptions{
-		{Name: "*/shop", Ports: []int{80}, Paths: map[string]imagemodel.Response{"/": {Body: "Open for business"}}},
-	}
-	packed, err := l.Packed()
-	must(t, err)
-	file := filepath.Join(t.TempDir(), "lab.zip")
-	must(t, os.WriteFile(file, packed, 0o600))
-	answer := shopAnswer(t, "nginx:1.27", "ada/shop:1", "containerPort: 80", "containerPort: 81")
-	h, err := mustOpen(t, file).CheckFolder(t.Context(), writeRepositories(t, map[string]string{"ada": answer}))
-	must(t, err)
-	if outcome(h) != "+++" {
-		t.Errorf("%+v", h)
 	}
 }

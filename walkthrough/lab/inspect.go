@@ -10,11 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jmoiron/sqlx"
-
 	"kuberow/internal/datadir"
+	"kuberow/internal/receipt"
 	"kuberow/internal/server"
-	"kuberow/sqlstore"
 	"kuberow/walkthrough/play"
 )
 
@@ -81,34 +79,7 @@ func restore(ctx context.Context, from, data string) (description string, err er
 	if reason := v.Handin.Refused; reason != "" {
 		return "", fmt.Errorf("open %s: %s", from, plain(reason, 0))
 	}
-	return v.Description, copyHistory(ctx, t.Scratch, filepath.Join(data, "cluster.db"))
-}
-
-// copyHistory creates a complete database, with the triggers and Raft state that the grader's lacks.
-func copyHistory(ctx context.Context, from, to string) error {
-	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: to, Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		return err
-	}
-	script := `ATTACH ? AS submitted; BEGIN;`
-	for _, table := range strings.Fields("lease request kv raft_overwritten resource live label field owner") {
-		script += fmt.Sprintf(`INSERT INTO main.%[1]s SELECT * FROM submitted.%[1]s;`, table)
-	}
-	script += `
-		UPDATE main.store SET (current_revision, compact_revision, last_id) =
-			(SELECT current_revision, compact_revision, last_id FROM submitted.store);
-		UPDATE main.raft_state SET (term, snapshot_term, commit_index, applied_index, snapshot_index) =
-			(SELECT 1, 1, max(id), max(id), max(id) FROM main.request);
-		INSERT INTO main.setting (name, value) VALUES ('` + server.UntrustedSetting + `', 'true');
-		COMMIT; DETACH submitted`
-	err = store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error {
-		_, err := db.ExecContext(ctx, script, from)
-		return err
-	})
-	if err := errors.Join(err, store.Close()); err != nil {
-		return fmt.Errorf("copy the submission's history: %w", err)
-	}
-	return nil
+	return v.Description, receipt.CopyHistory(ctx, t.Scratch, filepath.Join(data, "cluster.db"))
 }
 
 func serveReadOnly(ctx context.Context, data string) (*server.Cluster, error) {

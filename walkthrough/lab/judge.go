@@ -22,6 +22,7 @@ import (
 	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/gradeviews"
 	"kuberow/walkthrough/internal/sqlquery"
+	"kuberow/walkthrough/manifestgrade"
 )
 
 // Judging one hand-in, in a process of its own: there are numbers that take Go minutes to read, and lists that unpack to gigabytes. The
@@ -39,7 +40,7 @@ type task struct {
 	Checking bool // grade with only what students get
 	LoadOnly bool // validate the submission and leave it in Scratch, without grading
 
-	Manifests *manifestTask // replaces Handin, Scratch and Empty
+	Manifests *manifestgrade.Task // replaces Handin, Scratch and Empty
 }
 
 // verdict is the process's response.
@@ -50,7 +51,7 @@ type verdict struct {
 	// Description says whose work on what it is, for a submission that is only loaded.
 	Description string
 	// Steps are shown to the author of a lab with manifests.
-	Steps []stepResult
+	Steps []manifestgrade.StepResult
 	// OtherPorts names the lab's images for which the manifests declare other ports.
 	OtherPorts []string
 	// Doubt is a mistake in the lab if the submission is a right answer.
@@ -66,7 +67,6 @@ const (
 	maxSaid     = 300
 	timedOut    = "grading timed out"
 	outOfMemory = "grading ran out of memory"
-	unanswered  = "the checker failed: "
 )
 
 // Judge does the task of one process.
@@ -110,7 +110,7 @@ func (t *task) run(ctx context.Context, v *verdict) error {
 			return err
 		}
 		l.restricted = true
-		return t.Manifests.run(ctx, l, v)
+		return l.judgeManifests(ctx, t.Manifests, v)
 	}
 	f, err := os.Open(t.Handin)
 	if err != nil {
@@ -213,7 +213,7 @@ func (a *attempt) grade(ctx context.Context, db *sqlx.DB) ([]Result, error) {
 	results := make([]Result, len(rows))
 	for i, r := range rows {
 		if results[i], err = a.result(r); err != nil {
-			return nil, fmt.Errorf(unanswered+"%w", err)
+			return nil, fmt.Errorf(receipt.CheckerFailed+"%w", err)
 		}
 	}
 	return results, nil
@@ -235,10 +235,10 @@ func (a *attempt) queryRows(ctx context.Context, db *sqlx.DB) ([]criterionRow, e
 			column, _, _ = strings.Cut(column, " in ")
 			err = fmt.Errorf("grade.sql returns unknown column %s; expected criterion, points, passed, seen and hint", column)
 		}
-		return nil, fmt.Errorf(unanswered+"%w", err)
+		return nil, fmt.Errorf(receipt.CheckerFailed+"%w", err)
 	}
 	if len(rows) == 0 {
-		return nil, errors.New(unanswered + "grade.sql returned no rows")
+		return nil, errors.New(receipt.CheckerFailed + "grade.sql returned no rows")
 	}
 	return rows, nil
 }

@@ -48,18 +48,6 @@ func (h *Handin) reviews() (lines []string) {
 	return lines
 }
 
-// commitNotes warns a student that the teacher's clone may get another score.
-func commitNotes(uncommitted []string, err error) []string {
-	switch {
-	case err != nil:
-		return []string{"could not check that these files are committed: " + said(err.Error())}
-	case uncommitted == nil:
-		return nil
-	}
-	return []string{"your last commit may get another score, because these files differ from it: " +
-		strings.Join(uncommitted, ", ")}
-}
-
 // pointsToReview returns a line that says how much of the score has marks, if any has.
 func (h *Handin) pointsToReview() []string {
 	marked := Handin{Results: slices.DeleteFunc(slices.Clone(h.Results), func(r Result) bool { return r.Review == "" })}
@@ -103,4 +91,25 @@ func (c *Class) printFindings(out io.Writer) {
 	}
 	slices.Sort(images)
 	section(out, "images that did not run, or only in part", slices.Compact(images))
+}
+
+// doubtedImages returns the lab's images for which most of a class declares other ports.
+func doubtedImages(verdicts []verdict) (names []string) {
+	graded := 0
+	counts := map[string]int{}
+	for _, v := range verdicts {
+		if v.Handin.Results != nil {
+			graded++
+		}
+		for _, name := range v.OtherPorts {
+			counts[name]++
+		}
+	}
+	for name, count := range counts {
+		if count > max(1, graded/2) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }

@@ -10,18 +10,19 @@ import (
 	"strings"
 
 	"kuberow/walkthrough/internal/manifests"
+	"kuberow/walkthrough/manifestgrade"
 	"kuberow/walkthrough/play"
 )
 
 // tryManifests is lab test. It grades an empty submission, which must fail every criterion, and then each answer.
 func (l *Lab) tryManifests(ctx context.Context, answers []answer, out io.Writer) error {
-	tasks := []manifestTask{{Answer: map[string][]byte{}}}
+	tasks := []manifestgrade.Task{{Answer: map[string][]byte{}}}
 	for _, a := range answers {
 		files, err := l.answerFiles(linesOf(a.typed))
 		if err != nil {
 			return fmt.Errorf("read %s: %w", a.kind, err)
 		}
-		tasks = append(tasks, manifestTask{Submission: manifests.Submission{Student: a.kind}, Answer: files})
+		tasks = append(tasks, manifestgrade.Task{Submission: manifests.Submission{Student: a.kind}, Answer: files})
 	}
 	if err := l.CompileQueries(ctx); err != nil {
 		return err

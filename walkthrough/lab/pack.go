@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"kuberow/walkthrough/manifestgrade"
 )
 
 // Pack writes the zip file that is handed out.
@@ -68,7 +70,7 @@ func (l *Lab) studentFiles() map[string][]byte {
 // studentSpec is lab.yaml without the answers, and without the queries that only they use.
 func (l *Lab) studentSpec() ([]byte, error) {
 	text := string(bytes.Join(slices.Collect(maps.Values(l.studentFiles())), []byte("\n")))
-	var steps []step
+	var steps []manifestgrade.Step
 	if l.OffersCheck() { // only a check runs them
 		steps = l.Steps
 	}
@@ -102,7 +104,7 @@ func (l *Lab) studentSpec() ([]byte, error) {
 
 // isPrivateName reports whether only criteria that students do not get use a name.
 func (l *Lab) isPrivateName(word string) bool {
-	isUsed := slices.ContainsFunc(l.Steps, func(s step) bool { return has(s.Run, word) })
+	isUsed := slices.ContainsFunc(l.Steps, func(s manifestgrade.Step) bool { return has(s.Run, word) })
 	for _, source := range l.Names {
 		isUsed = isUsed || has(source.Query, word)
 	}

@@ -63,7 +63,7 @@ func gradeReceipt(ctx context.Context, db *sqlx.DB, rubric *receipt.Rubric, begi
 		h.Notes = append(h.Notes, "changed "+said(strings.Join(r.NodeFiles, ", ")))
 	}
 	if _, err := db.ExecContext(ctx, `INSERT INTO clock_pin VALUES (?)`, r.Now); err != nil {
-		return fmt.Errorf(unanswered+"%w", err)
+		return fmt.Errorf(receipt.CheckerFailed+"%w", err)
 	}
 	names := recordedNames(rubric, r)
 	total := Result{Criterion: "the exercise is solved", Points: 1, Passed: true, Hint: waiting + " once all checks pass."}

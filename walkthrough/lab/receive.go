@@ -19,8 +19,6 @@ import (
 	"github.com/jmoiron/sqlx"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"modernc.org/sqlite"
-	sqlite3 "modernc.org/sqlite/lib"
 
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
@@ -45,7 +43,6 @@ const (
 	maxLine     = 8 << 20
 	maxUnpacked = 128 << 20
 	maxRows     = 200_000
-	maxText     = 32 << 20 // that SQL may make of it
 )
 
 const receiptTable = `CREATE TABLE ` + receipt.ReceiptRow + ` (text TEXT NOT NULL)`
@@ -111,27 +108,13 @@ func receive(ctx context.Context, t *task, handin io.Reader, marks *marks) (*sql
 		return nil, fmt.Errorf("open a database: %w", err)
 	}
 	db.SetMaxOpenConns(1)
-	if err = limit(ctx, db); err == nil {
+	if err = receipt.LimitSQL(ctx, db); err == nil {
 		err = fill(ctx, db, handin, marks)
 	}
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	return db, nil
-}
-
-// limit holds for what SQL makes of a hand-in, and keeps a stranger's grade.sql away from all other files.
-func limit(ctx context.Context, db *sqlx.DB) error {
-	c, err := db.Conn(ctx)
-	if err != nil {
-		return fmt.Errorf("open a database: %w", err)
-	}
-	defer c.Close()
-	_, err = sqlite.Limit(c, sqlite3.SQLITE_LIMIT_LENGTH, maxText)
-	if err == nil {
-		_, err = sqlite.Limit(c, sqlite3.SQLITE_LIMIT_ATTACHED, 0)
-	}
-	return err
 }
 
 func fill(ctx context.Context, db *sqlx.DB, handin io.Reader, marks *marks) error {

@@ -21,6 +21,7 @@ import (
 	"kuberow/walkthrough/internal/escape"
 	"kuberow/walkthrough/internal/killercoda"
 	"kuberow/walkthrough/labs"
+	"kuberow/walkthrough/manifestgrade"
 	"kuberow/walkthrough/play"
 )
 
@@ -57,10 +58,10 @@ type spec struct {
 
 	PracticeMinutes int `json:"practiceMinutes"` // the time for a practice exam; 0 for any other lab
 
-	Manifests bool   `json:"manifests"` // the answer is a set of manifests; the fields below require that
-	Folder    string `json:"folder"`    // the part of a repository that counts
-	Namespace string `json:"namespace"` // of the objects that name none
-	Steps     []step `json:"steps"`
+	Manifests bool                 `json:"manifests"` // the answer is a set of manifests; the fields below require that
+	Folder    string               `json:"folder"`    // the part of a repository that counts
+	Namespace string               `json:"namespace"` // of the objects that name none
+	Steps     []manifestgrade.Step `json:"steps"`
 }
 
 // wrong are lines that fail exactly the criteria of Red.

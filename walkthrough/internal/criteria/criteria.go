@@ -3,6 +3,7 @@
 // An expectation is part of an object (expect.go). The kind's Go type, or its CRD, gives each field a shape (shape.go).
 // The shape decides which expectations can never match (check.go), and how values are compared (compare.go).
 // If no object matches, the result is the closest one, with its differences (judge.go).
+// A grader turns them into feedback (observation.go).
 package criteria
 
 import (

@@ -1,4 +1,4 @@
-package lab
+package manifestgrade
 
 // Why a request or a probe failed, where the lab's images or the simulator know more than diagnose.
 
@@ -155,25 +155,4 @@ func (r *review) reportProxiedErrors() {
 			}
 		}
 	}
-}
-
-// doubtedImages returns the lab's images for which most of a class declares other ports.
-func doubtedImages(verdicts []verdict) (names []string) {
-	graded := 0
-	counts := map[string]int{}
-	for _, v := range verdicts {
-		if v.Handin.Results != nil {
-			graded++
-		}
-		for _, name := range v.OtherPorts {
-			counts[name]++
-		}
-	}
-	for name, count := range counts {
-		if count > max(1, graded/2) {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
 }

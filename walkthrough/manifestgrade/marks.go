@@ -1,7 +1,7 @@
-package lab
+package manifestgrade
 
 // A mark needs three things: something that the grader guessed or could not apply, evidence that the graded cluster
-// needed it, and a criterion that depends on it. manifest_criteria.go finds the last.
+// needed it, and a criterion that depends on it. criteria.go finds the last.
 
 import (
 	"context"
@@ -22,7 +22,7 @@ type review struct {
 	lab  *Lab
 	set  *manifests.Set
 	db   *sqlx.DB
-	task *manifestTask
+	task *Task
 
 	objects []clusterObject
 }
@@ -41,7 +41,7 @@ const objectsSQL = `
 		AND (kind, name) NOT IN (VALUES ('ServiceAccount', 'default'), ('ConfigMap', 'kube-root-ca.crt'))`
 
 // review explains the trial's failures, and marks its doubtful results.
-func (t *planTrial) review(ctx context.Context, task *manifestTask, l *Lab, set *manifests.Set) error {
+func (t *planTrial) review(ctx context.Context, task *Task, l *Lab, set *manifests.Set) error {
 	db, err := openForGrading(ctx, databaseIn(t.dir))
 	if err != nil {
 		return err
@@ -284,7 +284,7 @@ func (r *review) markWantedObjects() {
 // forEachLack calls mark for each missing object that has an explanation, but returns the reasons for workloads.
 func (r *review) forEachLack(t terms, mark func(reason string)) (workloads []string) {
 	names := slices.DeleteFunc(t.names, func(name string) bool {
-		isStep := slices.ContainsFunc(r.steps, func(s stepResult) bool { return s.Name == name })
+		isStep := slices.ContainsFunc(r.steps, func(s StepResult) bool { return s.Name == name })
 		isKind := manifests.KindOf(name) != "" // which is next to other kinds in every script
 		return isStep && !r.exists("", name) || isKind || r.exists("Namespace", name)
 	})

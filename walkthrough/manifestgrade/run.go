@@ -1,4 +1,4 @@
-package lab
+package manifestgrade
 
 // The criteria of lab.yaml are judged while the cluster runs, so that each sees what the earlier ones did.
 
@@ -19,14 +19,14 @@ import (
 
 // judgeCriteria judges either the visible criteria or the hidden ones. Each result keeps its place in lab.yaml.
 func (t *planTrial) judgeCriteria(ctx context.Context, l *Lab, d *play.Desk, hidden bool) error {
-	for i, c := range l.criteria {
+	for i, c := range l.Criteria {
 		if c.Hidden != hidden {
 			continue
 		}
-		var parts []observation
+		var parts []criteria.Observation
 		first := len(t.steps)
 		for _, line := range c.Run {
-			if err := t.runStep(ctx, l, d, step{Run: line}, c.Name); err != nil {
+			if err := t.runStep(ctx, l, d, Step{Run: line}, c.Name); err != nil {
 				return fmt.Errorf("criterion %q: %w", c.Name, err)
 			}
 		}
@@ -40,7 +40,9 @@ func (t *planTrial) judgeCriteria(ctx context.Context, l *Lab, d *play.Desk, hid
 			}
 			parts = append(parts, seen)
 		}
-		t.results[i] = l.attempt("").resultOf(c, parts...)
+		r := Result{Criterion: c.Name, Points: c.Points, Hint: c.Hint}
+		r.Passed, r.Seen, r.Details = criteria.Combine(parts...)
+		t.results[i] = r
 	}
 	return nil
 }
@@ -48,7 +50,7 @@ func (t *planTrial) judgeCriteria(ctx context.Context, l *Lab, d *play.Desk, hid
 // defaultedContainer is kubectl's note about its choice, whose names must not count as the command's output.
 var defaultedContainer = lazyregexp.New(`^Defaulted container .*(\n|$)`)
 
-func (t *planTrial) observeCommands(c criteria.Criterion, commands []stepResult) observation {
+func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult) criteria.Observation {
 	var output string
 	for i, s := range commands {
 		output = defaultedContainer().ReplaceAllString(s.Output, "")
@@ -65,55 +67,56 @@ func (t *planTrial) observeCommands(c criteria.Criterion, commands []stepResult)
 		default:
 			continue
 		}
-		heading := []feedbackLine{{text: "`" + said(s.quoted) + "` " + problem + ":"}}
-		return observation{failed: true, lines: slices.Concat(heading, outputLines(output), t.bindingLines(s))}
+		heading := []criteria.Line{{Text: "`" + excerpt(s.quoted) + "` " + problem + ":"}}
+		lines := slices.Concat(heading, outputLines(output), t.bindingLines(s))
+		return criteria.Observation{Failed: true, Lines: lines}
 	}
-	return observation{lines: []feedbackLine{{text: said(strings.Join(strings.Fields(output), " "))}}}
+	return criteria.Observation{Lines: []criteria.Line{{Text: excerpt(strings.Join(strings.Fields(output), " "))}}}
 }
 
 // bindingLines lists the student's bindings that name the user as whom a command ran.
-func (t *planTrial) bindingLines(s stepResult) (lines []feedbackLine) {
+func (t *planTrial) bindingLines(s StepResult) (lines []criteria.Line) {
 	words, _ := play.Words(s.quoted) // it has run
 	command, _ := cmdline.Parse(words)
 	for _, o := range t.applied {
 		if role := o.RoleFor(command.Flags["as"]); role != "" {
 			place := o.Locate(fielddiff.Path{{Name: "roleRef"}}, nil).Place
-			lines = append(lines, feedbackLine{place, o.Ref() + " gives this user " + role})
+			lines = append(lines, criteria.Line{Place: place, Text: o.Ref() + " gives this user " + role})
 		}
 	}
-	return lines[:min(len(lines), maxDifferences)]
+	return lines[:min(len(lines), criteria.MaxDifferences)]
 }
 
 // outputLines keeps the start of a long output, and its end, where an error would be.
-func outputLines(output string) (lines []feedbackLine) {
+func outputLines(output string) (lines []criteria.Line) {
 	const kept = 4
 	for line := range strings.Lines(cmp.Or(output, "(no output)")) {
 		if line := strings.TrimSpace(line); line != "" {
-			lines = append(lines, feedbackLine{text: said(line)})
+			lines = append(lines, criteria.Line{Text: excerpt(line)})
 		}
 	}
 	if len(lines) > 2*kept+1 {
-		return slices.Replace(lines, kept, len(lines)-kept, feedbackLine{text: "…"})
+		return slices.Replace(lines, kept, len(lines)-kept, criteria.Line{Text: "…"})
 	}
 	return lines
 }
 
 func (t *planTrial) observeObjects(
 	ctx context.Context, l *Lab, d *play.Desk, e *criteria.Expectation,
-) (observation, error) {
+) (criteria.Observation, error) {
 	names := l.Names.Choose("", d.Databases()...)
 	e = e.With(func(text string) string { return names.ReplaceContext(ctx, text) })
 	outcome, err := e.Judge(ctx, d.Database())
 	if err := cmp.Or(names.Err(), err); err != nil {
-		return observation{}, err
+		return criteria.Observation{}, err
 	}
 	t.doubt = cmp.Or(t.doubt, outcome.Doubt)
 	isFound := outcome.Object != nil && outcome.Object.Name == e.Name()
 	if rejected, found := t.rejected(e); found && !outcome.Passed && !isFound {
-		text := rejected.Ref() + " was rejected."
-		return observation{failed: true, lines: []feedbackLine{{rejected.Locate(nil, nil).Place, text}}}, nil
+		line := criteria.Line{Place: rejected.Locate(nil, nil).Place, Text: rejected.Ref() + " was rejected."}
+		return criteria.Observation{Failed: true, Lines: []criteria.Line{line}}, nil
 	}
-	return observationOf(outcome, t.locate), nil
+	return outcome.Observation(t.locate), nil
 }
 
 // rejected returns the definition of an expected object that the server did not accept.

@@ -1,4 +1,4 @@
-package lab
+package manifestgrade_test
 
 import (
 	"cmp"
@@ -50,12 +50,11 @@ func gradeCopies(b *testing.B, n int) usage {
 
 // pipeThroughStart returns the CPU time of the example's steps in an ordinary lab, with only the first criterion.
 func pipeThroughStart(b *testing.B) float64 {
-	l, err := Open(b.Context(), queryLab)
-	must(b, err)
-	query, _, _ := strings.Cut(string(l.files["grade.sql"]), "UNION ALL")
+	l := mustOpen(b, queryLab)
+	query, _, _ := strings.Cut(string(readAll(b, queryLab+"/grade.sql")), "UNION ALL")
 	dir := b.TempDir()
 	for name, text := range map[string]string{
-		"task.md": "# Shop", "lab.yaml": "podSimulation: full", "setup.txt": string(l.files["setup.txt"]),
+		"task.md": "# Shop", "lab.yaml": "podSimulation: full", "setup.txt": string(readAll(b, queryLab+"/setup.txt")),
 		"grade.sql": query, "app.yaml": shopAnswer(b),
 	} {
 		must(b, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))

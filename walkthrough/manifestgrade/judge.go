@@ -1,83 +1,105 @@
-package lab
+package manifestgrade
 
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
+	"strings"
 
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/manifests"
 )
 
-// manifestTask is the part of a task that is specific to manifests.
-type manifestTask struct {
+// A Task is one student's work, and the places in which to grade it. It reaches the grading process as JSON.
+type Task struct {
 	Submission manifests.Submission
 	Answer     map[string][]byte // for lab test, the files that replace the submission's; it may be empty
 
 	Start string // the database after the lab's setup
 	Dir   string // for temporary files
-	Keep  string // if set, where to save the graded cluster
+	Keep  string // if set, where to save the graded cluster, in place of reporting results
 	Own   bool   // the submission is the user's own folder, whose repository may be read
 }
 
-// run grades one student's manifests. If the files can be applied in several ways, it grades each, and marks the
-// criteria whose result changes. manifest_marks.go has the other reasons for a mark.
-func (t *manifestTask) run(ctx context.Context, l *Lab, v *verdict) error {
-	// The process is short-lived, so it collects garbage rarely, until it nears its memory limit.
-	debug.SetGCPercent(400)
-	debug.SetMemoryLimit(maxMemory * 3 / 4)
+// A Report is the outcome of a [Task].
+type Report struct {
+	Results  []Result
+	Findings []manifests.Finding
+	Notes    []string
+
+	Steps      []StepResult // only for a task with an Answer
+	OtherPorts []string     // the lab's images for which the manifests declare other ports
+	Doubt      error        // a mistake in the lab, if the submission is a right answer
+}
+
+// Grade grades one student's manifests. If the files can be applied in several ways, it grades each, and marks the
+// criteria whose result changes. marks.go has the other reasons for a mark.
+//
+// It must run in a process of its own, which exits if the manifests create more than [MaxPods]. Once the points are
+// final, early gets the report that counts if the process exceeds a limit while it completes the feedback.
+// With an error, the report still has what was found in the files.
+func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r Report, err error) {
 	set, err := t.read(ctx, l)
 	if err != nil {
-		return err
+		return r, err
 	}
-	v.Handin.Findings = summarize(set.Findings)
+	r.Findings = summarize(set.Findings)
 	if t.Own {
-		v.Handin.Notes = commitNotes(set.Uncommitted(t.Submission.Source()))
+		r.Notes = commitNotes(set.Uncommitted(t.Submission.Source()))
 	}
 	if set.Empty() && t.Answer == nil {
-		return errors.New("no manifests found")
+		return r, errors.New("no manifests found")
 	}
 	best, trials, err := t.tryPlans(ctx, l, set)
 	if err != nil {
-		return err
+		return r, err
 	}
 	if t.Keep != "" {
-		return best.save(ctx, t.Keep)
+		return r, best.save(ctx, t.Keep)
 	}
 	if err := t.markDoubts(ctx, l, set, best, trials); err != nil {
-		return err
+		return r, err
 	}
-	v.Handin.Results = best.results
-	v.Handin.Findings = summarize(slices.Concat(set.Findings, best.findings))
-	v.OtherPorts = best.plan.Contradicted(l.Images)
+	r.Results = best.results
+	r.Findings = summarize(slices.Concat(set.Findings, best.findings))
+	r.OtherPorts = best.plan.Contradicted(l.Images)
 	if t.Answer != nil {
-		v.Steps = best.steps
+		r.Steps = best.steps
 	}
-	v.setDoubt(best.doubt)
-	if err := v.writeEarly(); err != nil {
-		return err
+	r.Doubt = best.doubt
+	if err := early(r.incomplete("the search for them exceeded a limit")); err != nil {
+		return r, err
 	}
 	if err := best.explain(ctx, l); err != nil {
-		v.Handin.Notes = append(v.Handin.Notes, incomplete+said(err.Error()))
+		r = r.incomplete(excerpt(err.Error()))
 	}
-	v.Handin.Findings = summarize(slices.Concat(set.Findings, best.findings))
-	return nil
+	r.Findings = summarize(slices.Concat(set.Findings, best.findings))
+	return r, nil
 }
 
-const incomplete = "the points are final, but there may be more problems than are listed: "
-
-// writeEarly writes the verdict that counts if the process exceeds a limit while it completes the feedback.
-func (v verdict) writeEarly() error {
-	v.Handin.Notes = append(slices.Clip(v.Handin.Notes), incomplete+"the search for them exceeded a limit")
-	return json.NewEncoder(v.out).Encode(&v)
+func (r Report) incomplete(reason string) Report {
+	const note = "the points are final, but there may be more problems than are listed: "
+	r.Notes = append(slices.Clip(r.Notes), note+reason)
+	return r
 }
 
-func (t *manifestTask) markDoubts(
+// commitNotes warns a student that the teacher's clone may get another score.
+func commitNotes(uncommitted []string, err error) []string {
+	switch {
+	case err != nil:
+		return []string{"could not check that these files are committed: " + excerpt(err.Error())}
+	case uncommitted == nil:
+		return nil
+	}
+	return []string{"your last commit may get another score, because these files differ from it: " +
+		strings.Join(uncommitted, ", ")}
+}
+
+func (t *Task) markDoubts(
 	ctx context.Context, l *Lab, set *manifests.Set, best *planTrial, trials []*planTrial,
 ) error {
 	if slices.ContainsFunc(best.results, isFailed) {
@@ -88,14 +110,14 @@ func (t *manifestTask) markDoubts(
 		}
 	}
 	if err := best.review(ctx, t, l, set); err != nil {
-		return fmt.Errorf(unanswered+"review the results: %w", err)
+		return fmt.Errorf(receipt.CheckerFailed+"review the results: %w", err)
 	}
 	for _, other := range trials { // if its pods had started, another plan might have been the best
 		if other == best || len(other.stuck) == 0 {
 			continue
 		}
 		if err := best.adoptMarks(ctx, t, l, set, other); err != nil {
-			return fmt.Errorf(unanswered+"review the results: %w", err)
+			return fmt.Errorf(receipt.CheckerFailed+"review the results: %w", err)
 		}
 	}
 	return nil
@@ -103,7 +125,7 @@ func (t *manifestTask) markDoubts(
 
 // adoptMarks reviews another trial, and marks the failures that are in doubt there.
 func (t *planTrial) adoptMarks(
-	ctx context.Context, task *manifestTask, l *Lab, set *manifests.Set, other *planTrial,
+	ctx context.Context, task *Task, l *Lab, set *manifests.Set, other *planTrial,
 ) error {
 	if !slices.ContainsFunc(t.results, isPlainFailure) {
 		return nil
@@ -117,26 +139,22 @@ func (t *planTrial) adoptMarks(
 	return nil
 }
 
-func (t *manifestTask) read(ctx context.Context, l *Lab) (*manifests.Set, error) {
+func (t *Task) read(ctx context.Context, l *Lab) (*manifests.Set, error) {
 	if err := os.MkdirAll(t.Dir, 0o700); err != nil {
-		return nil, fmt.Errorf(unanswered+"%w", err)
-	}
-	options := manifests.Options{Folder: l.Folder, Namespace: l.Namespace, Task: string(l.files["task.md"])}
-	for _, name := range l.starterFiles() {
-		options.Starters = append(options.Starters, l.files[name])
+		return nil, fmt.Errorf(receipt.CheckerFailed+"%w", err)
 	}
 	if t.Answer != nil {
-		return manifests.Parse(manifests.Files{Content: t.Answer}, options)
+		return manifests.Parse(manifests.Files{Content: t.Answer}, l.Parsing)
 	}
 	files, err := t.Submission.Read(ctx, t.Dir)
 	if err != nil {
 		return nil, err
 	}
-	return manifests.Parse(files, options)
+	return manifests.Parse(files, l.Parsing)
 }
 
 // question marks the criteria of best that an alternative changes. It starts no cluster if none could be marked.
-func (t *manifestTask) question(ctx context.Context, l *Lab, best *planTrial, a manifests.Alternative) error {
+func (t *Task) question(ctx context.Context, l *Lab, best *planTrial, a manifests.Alternative) error {
 	if !slices.ContainsFunc(best.results, isPlainFailure) {
 		return nil
 	}
@@ -150,7 +168,7 @@ func (t *manifestTask) question(ctx context.Context, l *Lab, best *planTrial, a 
 
 // tryPlans tries the combinations of conflicting definitions. The best has the most points. Hidden criteria decide only
 // between those that have the same visible results.
-func (t *manifestTask) tryPlans(
+func (t *Task) tryPlans(
 	ctx context.Context, l *Lab, set *manifests.Set,
 ) (best *planTrial, trials []*planTrial, err error) {
 	plans, _ := set.Plans()
@@ -188,14 +206,14 @@ func (t *manifestTask) tryPlans(
 }
 
 // try applies a plan to a new cluster, and grades the result.
-func (t *manifestTask) try(ctx context.Context, l *Lab, plan manifests.Plan) (*planTrial, error) {
+func (t *Task) try(ctx context.Context, l *Lab, plan manifests.Plan) (*planTrial, error) {
 	dir, err := os.MkdirTemp(t.Dir, "")
 	next := &planTrial{plan: plan, dir: dir, start: t.Start, student: t.Submission.Student, guesses: newGuessLog()}
 	if err == nil {
 		err = next.playAll(ctx, l)
 	}
 	if err != nil {
-		return nil, fmt.Errorf(unanswered+"%w", err)
+		return nil, fmt.Errorf(receipt.CheckerFailed+"%w", err)
 	}
 	// A teacher opens a cluster to develop the query, so that must work even if the query does not.
 	if err := next.grade(ctx, l); err != nil && t.Keep == "" {
@@ -208,11 +226,9 @@ func isFailed(r Result) bool { return !r.Passed }
 
 func isPlainFailure(r Result) bool { return !r.Passed && r.Review == "" }
 
-func (t *planTrial) score() float64 { return (&Handin{Results: t.results}).Score() }
+func (t *planTrial) score() float64 { return scoreOf(t.results) }
 
-func (t *planTrial) visibleScore(l *Lab) float64 {
-	return (&Handin{Results: t.visibleResults(l)}).Score()
-}
+func (t *planTrial) visibleScore(l *Lab) float64 { return scoreOf(t.visibleResults(l)) }
 
 func (t *planTrial) agreesVisibly(other *planTrial, l *Lab) bool {
 	return t.visibleScore(l) == other.visibleScore(l) && !slices.ContainsFunc(t.visibleResults(l), other.disagrees)
@@ -236,7 +252,7 @@ func (t *planTrial) disagrees(r Result) bool {
 func (t *planTrial) mark(reason string, applies func(Result) bool) {
 	for i, r := range t.results {
 		if r.Review == "" && applies(r) {
-			t.results[i].Review = said(reason)
+			t.results[i].Review = excerpt(reason)
 		}
 	}
 }
@@ -246,7 +262,7 @@ func (t *planTrial) save(ctx context.Context, to string) error {
 	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
 	}
-	if err := copyHistory(ctx, databaseIn(t.dir), to); err != nil {
+	if err := receipt.CopyHistory(ctx, databaseIn(t.dir), to); err != nil {
 		return err
 	}
 	db, err := openWithSteps(ctx, to, t.steps)

@@ -1,4 +1,4 @@
-package lab
+package manifestgrade
 
 // What a criterion depends on: the steps that it reads, and the objects that it looks for.
 
@@ -35,7 +35,7 @@ func (r *review) reads(result Result, step int) bool {
 	uses := strings.Count(text, "lab_steps")
 	filters := 0
 	for _, filter := range nameFilter().FindAllString(text, -1) {
-		isNamed := func(s stepResult) bool { return strings.Contains(filter, "'"+strings.ToLower(s.Name)+"'") }
+		isNamed := func(s StepResult) bool { return strings.Contains(filter, "'"+strings.ToLower(s.Name)+"'") }
 		if uses > 0 && isNamed(r.steps[step]) {
 			return true
 		}
@@ -50,14 +50,14 @@ func (r *review) reads(result Result, step int) bool {
 // expressions that these use. A SELECT belongs to the criterion whose title is its first column.
 func (r *review) tokensOf(result Result) []string {
 	titleOf := func(result Result) string {
-		start, _, _ := strings.Cut(result.title(), "'") // a quote splits a text into two tokens
+		start, _, _ := strings.Cut(result.Criterion, "'") // a quote splits a text into two tokens
 		return "'" + start + "'"
 	}
 	parts := map[string][]string{} // by title, by the name of an expression, or by "" for the rest
 	var part, previous string
 	var depth, partDepth int
 	inWith := true
-	for _, token := range sqlquery.Tokens(string(r.lab.files["grade.sql"])) {
+	for _, token := range sqlquery.Tokens(r.lab.Query) {
 		word := strings.ToLower(token)
 		isTitle := previous == "select" &&
 			slices.ContainsFunc(r.results, func(other Result) bool { return titleOf(other) == token })
@@ -222,11 +222,11 @@ func (r *review) reachesNoPod(step int, services []string) bool {
 
 // words returns those of the criteria, the query and the steps.
 func (l *Lab) words() (words []string) {
-	text := string(l.files["grade.sql"])
+	text := l.Query
 	for _, s := range l.Steps {
 		text += " " + s.Run
 	}
-	for _, c := range l.criteria {
+	for _, c := range l.Criteria {
 		text += " " + strings.Join(c.Run, " ")
 		if c.Expect != nil {
 			text += " " + c.Expect.Namespace()

@@ -1,4 +1,4 @@
-package lab
+package manifestgrade_test
 
 import (
 	"flag"
@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -67,13 +68,15 @@ func shuffle(r *rand.Rand, n *yamlv3.Node) {
 }
 
 // rearranged returns one of the example's answers with its documents shuffled, and dealt out to new files.
-func rearranged(t *testing.T, r *rand.Rand, l *Lab, answer string) tree {
+func rearranged(t *testing.T, r *rand.Rand, answer string) tree {
 	files := tree{}
 	var documents []string
-	for _, name := range l.filesIn(answer) {
-		text := strings.Replace(string(l.files[name]), "image: nginx:1.27", moreFields, 1)
+	names, err := filepath.Glob(filepath.Join(manifestLab, answer, "*"))
+	must(t, err)
+	for _, name := range names {
+		text := strings.Replace(string(readAll(t, name)), "image: nginx:1.27", moreFields, 1)
 		if !strings.Contains(text, "apiVersion") {
-			files[path.Base(name)] = text
+			files[filepath.Base(name)] = text
 			continue
 		}
 		documents = append(documents, strings.Split(text, "---\n")...)
@@ -125,14 +128,12 @@ func (f plantedFault) plant(files tree) (_ tree, place string) {
 }
 
 func TestSeededChangesToTheExample(t *testing.T) {
-	l := mustOpen(t, manifestLab)
-	l.files["lab.yaml"] = []byte(strings.Replace(string(l.files["lab.yaml"]), "criteria:\n", moreCriteria, 1))
-	must(t, l.parse())
+	l := editedExample(t, "lab.yaml", "criteria:\n", moreCriteria)
 	cases := map[string]gradeCase{}
 	places := map[string]string{}
 	for a, answer := range l.Right {
 		for seed := range *changeSeeds {
-			files := rearranged(t, rand.New(rand.NewPCG(seed, uint64(a))), l, answer)
+			files := rearranged(t, rand.New(rand.NewPCG(seed, uint64(a))), answer)
 			name := fmt.Sprint(path.Base(answer), "-", seed)
 			cases[name] = gradeCase{files, "+++++", ""}
 			for i, f := range plantedFaults {

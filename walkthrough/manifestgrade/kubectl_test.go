@@ -1,4 +1,4 @@
-package lab
+package manifestgrade_test
 
 // The grader must treat manifests as kubectl apply does, and leave its process as it found it.
 
@@ -14,39 +14,32 @@ func TestGradingRejectsMisspelledFields(t *testing.T) {
 	const query = `WITH labeled AS (SELECT live.name FROM live JOIN label USING (key) WHERE label.name = 'answer')
 		SELECT 'new' AS criterion, 1 AS points, 'new' IN labeled AS passed, '' AS seen
 		UNION ALL SELECT 'existing', 1, 'default' IN labeled, ''`
-	l := &Lab{Name: "shop", files: map[string][]byte{
-		"task.md": {}, "lab.yaml": []byte("manifests: true"), "grade.sql": []byte(query),
-	}}
-	for name, c := range map[string]struct{ field, want string }{
-		"correct":    {"automountServiceAccountToken", "++"},
-		"misspelled": {"automountServiceAcountToken", "--"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			account := func(name string) []byte {
-				return []byte("{apiVersion: v1, kind: ServiceAccount, metadata: {name: " + name +
-					", labels: {answer: a}}, " + c.field + ": false}")
-			}
-			answer := map[string][]byte{"new.yaml": account("new"), "existing.yaml": account("default")}
-			job := manifestTask{Dir: t.TempDir(), Answer: answer}
-			h := judged(t.Context(), ManifestTimeout, &task{Lab: l.Name, Files: l.files, Manifests: &job}).Handin
-			if got := outcome(&h) + h.Refused; got != c.want {
-				t.Errorf("got %s, want %s", got, c.want)
-			}
-		})
+	accounts := func(field string) tree {
+		account := func(name string) string {
+			return "{apiVersion: v1, kind: ServiceAccount, metadata: {name: " + name +
+				", labels: {answer: a}}, " + field + ": false}"
+		}
+		return tree{"new.yaml": account("new"), "existing.yaml": account("default")}
 	}
+	expectGrades(t, labOf(t, "", "manifests: true", query), map[string]gradeCase{
+		"correct":    {accounts("automountServiceAccountToken"), "++", ""},
+		"misspelled": {accounts("automountServiceAcountToken"), "--", ""},
+	})
 }
 
 func TestGradingExplainsInvalidMetadata(t *testing.T) {
 	page := func(metadata string) tree { return tree{"page.yaml": "apiVersion: v1\nkind: ConfigMap\n" + metadata} }
 	const nameless = "page.yaml: ConfigMap: resource name may not be empty"
-	expectGrades(t, twoObjects(t), map[string]gradeCase{
-		"unindented":        {page("metadata:\nname: page"), "--", nameless},
-		"no metadata":       {page(""), "--", nameless},
-		"capitalized":       {page("metadata: {Name: page}"), "--", nameless},
-		"no space":          {page("metadata:\n  name:page"), "--", "cannot unmarshal string into"},
-		"numeric name":      {page("metadata: {name: 1}"), "--", "metadata.name of type string"},
-		"numeric namespace": {page("metadata: {name: page, namespace: 1}"), "--", "metadata.namespace of type string"},
-		"generated name":    {page("metadata: {generateName: a}\nimmutable: 1"), "--", "immutable of type bool"},
+	l := labOf(t, "", "manifests: true",
+		`SELECT 'page' AS criterion, 1 AS points, EXISTS (SELECT * FROM configmaps WHERE name = 'page') AS passed`)
+	expectGrades(t, l, map[string]gradeCase{
+		"unindented":        {page("metadata:\nname: page"), "-", nameless},
+		"no metadata":       {page(""), "-", nameless},
+		"capitalized":       {page("metadata: {Name: page}"), "-", nameless},
+		"no space":          {page("metadata:\n  name:page"), "-", "cannot unmarshal string into"},
+		"numeric name":      {page("metadata: {name: 1}"), "-", "metadata.name of type string"},
+		"numeric namespace": {page("metadata: {name: page, namespace: 1}"), "-", "metadata.namespace of type string"},
+		"generated name":    {page("metadata: {generateName: a}\nimmutable: 1"), "-", "immutable of type bool"},
 	})
 }
 

@@ -1,6 +1,7 @@
-package lab
+package manifestgrade_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -15,44 +16,10 @@ import (
 	"time"
 
 	"kuberow/walkthrough/internal/manifests"
+	"kuberow/walkthrough/lab"
+	"kuberow/walkthrough/manifestgrade"
 	"kuberow/walkthrough/play"
 )
-
-const (
-	manifestLab = "../../examples/manifest-lab"
-	queryLab    = "testdata/manifest-lab" // the example as f26ae011 had it, with steps and grade.sql
-)
-
-// shopAnswer returns the example's plain answer as one text, with pairs of old and new text replaced.
-func shopAnswer(t testing.TB, edits ...string) (text string) {
-	for _, name := range []string{"namespace", "page", "deployment", "service"} {
-		content, err := os.ReadFile(manifestLab + "/answers/plain/" + name + ".yaml")
-		must(t, err)
-		text += string(content) + "---\n"
-	}
-	return strings.NewReplacer(edits...).Replace(text)
-}
-
-// writeRepositories writes a folder with app.yaml for each student.
-func writeRepositories(t testing.TB, answers map[string]string) string {
-	dir := t.TempDir()
-	for student, text := range answers {
-		must(t, os.Mkdir(filepath.Join(dir, student), 0o700))
-		must(t, os.WriteFile(filepath.Join(dir, student, "app.yaml"), []byte(text), 0o600))
-	}
-	return dir
-}
-
-// outcome has + or - for each criterion, followed by ? if it is marked for review.
-func outcome(h *Handin) (text string) {
-	for _, r := range h.Results {
-		text += map[bool]string{true: "+", false: "-"}[r.Passed]
-		if r.Review != "" {
-			text += "?"
-		}
-	}
-	return text
-}
 
 func TestManifestExample(t *testing.T) {
 	var out strings.Builder
@@ -116,7 +83,7 @@ func TestManifestClass(t *testing.T) {
 	}
 	for _, h := range class.Handins {
 		want := cases[h.Student]
-		one := &Class{Handins: []Handin{h}}
+		one := &lab.Class{Handins: []lab.Handin{h}}
 		text := func(w io.Writer) error { h.One(w); return nil }
 		for _, format := range []func(io.Writer) error{text, one.CSV, one.Gradescope} {
 			var out strings.Builder
@@ -173,15 +140,14 @@ func TestManifestsReachNoListener(t *testing.T) {
 	answer := shopAnswer(t) + strings.ReplaceAll(outboundManifests, "PORT", port)
 	h, err := mustOpen(t, manifestLab).CheckFolder(t.Context(), writeRepositories(t, map[string]string{"ada": answer}))
 	must(t, err)
-	if !h.Passed() || h.findings(manifests.Rejected) != nil || connections.Load() > 0 {
+	if !h.Passed() || len(findingsOf(h, manifests.Rejected)) > 0 || connections.Load() > 0 {
 		t.Errorf("%d connections; %+v", connections.Load(), h)
 	}
 }
 
 func TestManifestCheckWithPackedLab(t *testing.T) {
-	teachers := mustOpen(t, manifestLab)
+	teachers := editedExample(t, "lab.yaml", "web.shop", "SVC.shop")
 	teachers.Names = play.Names{"SVC": {Query: "SELECT name FROM services WHERE namespace = 'shop'"}}
-	teachers.criteria[1].Run[0] = strings.Replace(teachers.criteria[1].Run[0], "web.shop", "SVC.shop", 1)
 	teachers.Namespace = "shop"
 	packed, err := teachers.Packed()
 	must(t, err)
@@ -192,14 +158,14 @@ func TestManifestCheckWithPackedLab(t *testing.T) {
 	}
 	dir := writeRepositories(t, parts)
 	must(t, os.WriteFile(filepath.Join(dir, "lab.zip"), packed, 0o600))
-	l, err := Open(t.Context(), filepath.Join(dir, "lab.zip"))
+	l, err := lab.Open(t.Context(), filepath.Join(dir, "lab.zip"))
 	must(t, err)
 	h, err := l.CheckFolder(t.Context(), dir)
 	must(t, err)
 	if outcome(h) != "+++" {
 		t.Errorf("%+v", h)
 	}
-	if _, err := l.Begin(t.Context(), "ada", t.TempDir()); !errors.Is(err, ErrManifests) {
+	if _, err := l.Begin(t.Context(), "ada", t.TempDir()); !errors.Is(err, lab.ErrManifests) {
 		t.Errorf("starting the lab: %v", err)
 	}
 }
@@ -227,22 +193,22 @@ func TestStepsDoNotWait(t *testing.T) {
 	} {
 		words, err := play.Words(line)
 		must(t, err)
-		if got := withoutWaiting(words); got != want {
+		if got := manifestgrade.WithoutWaiting(words); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }
 
-func TestGradingSettingsOfManifests(t *testing.T) {
-	for settings, want := range map[string]string{
-		"steps: [{run: kubectl get pods}]":                         "require",
-		"{manifests: true, members: 3}":                            "cannot be combined",
-		"{manifests: true, names: {web: [a, b]}}":                  "must be a query",
-		"{manifests: true, steps: [{run: kubectl get pods | wc}]}": "step 1",
-	} {
-		l := &Lab{files: map[string][]byte{"task.md": {}, "lab.yaml": []byte(settings)}}
-		if err := l.parse(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %q", settings, err, want)
-		}
+func TestGradingCountsTheLastFileTowardsTheLimit(t *testing.T) {
+	const fileMiB = 4
+	const limitMiB = 64
+	dir := t.TempDir()
+	first := filepath.Join(dir, "0")
+	must(t, os.WriteFile(first, bytes.Repeat([]byte("x"), fileMiB<<20), 0o600))
+	for i := 1; i < limitMiB/fileMiB; i++ {
+		must(t, os.Link(first, filepath.Join(dir, fmt.Sprint(i))))
 	}
+	must(t, os.WriteFile(filepath.Join(dir, "last"), []byte("x"), 0o600))
+	_, err := manifests.One(dir).Read(t.Context(), t.TempDir())
+	expectText(t, "one byte too many", err, "64 MiB")
 }

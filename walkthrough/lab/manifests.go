@@ -2,22 +2,27 @@ package lab
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"time"
+
+	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/archive"
 	"kuberow/internal/server"
 	"kuberow/internal/version"
 	"kuberow/walkthrough/internal/manifests"
+	"kuberow/walkthrough/manifestgrade"
 	"kuberow/walkthrough/play"
 )
 
 // A lab with "manifests: true" is answered with files. Its setup runs once, here. Each submission then gets a process
-// of its own (manifest_judge.go), which applies it to a copy of that cluster (manifest_cluster.go).
+// of its own (judge.go), in which package manifestgrade applies it to a copy of that cluster.
 
 // ManifestTimeout is the default time limit for one student's manifests.
 const ManifestTimeout = 2 * time.Minute
@@ -41,7 +46,7 @@ func (l *Lab) checkManifestSettings() error {
 	case len(l.wordLists()) > 0:
 		return errors.New("with manifests, each entry of names must be a query, because all students get the same task")
 	}
-	return checkSteps(l.Steps)
+	return manifestgrade.CheckSteps(l.Steps)
 }
 
 // GradeOne is Grade for a path that is known to hold one student's work, whatever its folders look like.
@@ -74,7 +79,8 @@ func (l *Lab) gradeOne(ctx context.Context, path string, limit time.Duration, ow
 	if _, err := os.Stat(archive.ExistingPart(path)); err != nil {
 		return nil, err
 	}
-	return l.gradeTasks(ctx, []manifestTask{{Submission: manifests.One(path), Own: own}}, limit, func(int, int) {})
+	tasks := []manifestgrade.Task{{Submission: manifests.One(path), Own: own}}
+	return l.gradeTasks(ctx, tasks, limit, func(int, int) {})
 }
 
 // CheckFolder grades a student's own manifests with the check that the lab offers, or else as the teacher does.
@@ -111,7 +117,7 @@ func (l *Lab) gradeManifests(
 	if err != nil {
 		return nil, fmt.Errorf("find submissions: %w", err)
 	}
-	tasks := make([]manifestTask, len(found))
+	tasks := make([]manifestgrade.Task, len(found))
 	for i, s := range found {
 		tasks[i].Submission = s
 	}
@@ -135,7 +141,7 @@ func (l *Lab) gradeManifests(
 const separateFolders = "graded as separate students; if these folders are one student's work, add a README next to them"
 
 func (l *Lab) gradeTasks(
-	ctx context.Context, tasks []manifestTask, each time.Duration, progress func(done, all int),
+	ctx context.Context, tasks []manifestgrade.Task, each time.Duration, progress func(done, all int),
 ) (*Class, error) {
 	verdicts, err := l.runManifestTasks(ctx, tasks, each, progress)
 	if err != nil {
@@ -155,7 +161,7 @@ func (l *Lab) gradeTasks(
 }
 
 func (l *Lab) runManifestTasks(
-	ctx context.Context, tasks []manifestTask, each time.Duration, progress func(done, all int),
+	ctx context.Context, tasks []manifestgrade.Task, each time.Duration, progress func(done, all int),
 ) ([]verdict, error) {
 	if err := l.requireGrader(); err != nil {
 		return nil, err
@@ -182,14 +188,69 @@ func (l *Lab) runManifestTasks(
 
 // setUpOnce runs the lab's setup, and returns the path of the resulting database.
 func (l *Lab) setUpOnce(ctx context.Context, dir string) (string, error) {
-	d, err := l.openIsolated(ctx, dir, "", nil, nil)
-	if err != nil {
-		return "", err
-	}
 	restricted := *l
 	restricted.restricted = true
-	err = restricted.attempt("", d.Databases()...).setUp(ctx, d, typeWithoutWaiting)
-	return databaseIn(dir), errors.Join(err, d.Close())
+	return l.forManifests().SetUp(ctx, dir, func(d *play.Desk) error {
+		return restricted.attempt("", d.Databases()...).setUp(ctx, d, typeWithoutWaiting)
+	})
+}
+
+func typeWithoutWaiting(ctx context.Context, d *play.Desk, line string) error {
+	words, err := play.Words(line)
+	if err != nil {
+		return err
+	}
+	return typeLine(ctx, d, manifestgrade.WithoutWaiting(words))
+}
+
+// forManifests describes the lab to package manifestgrade. Such a lab has no word lists, so no result has a Title.
+func (l *Lab) forManifests() *manifestgrade.Lab {
+	starters := l.starterFiles()
+	parsing := manifests.Options{Folder: l.Folder, Namespace: l.Namespace, Task: string(l.files["task.md"])}
+	for _, name := range starters {
+		parsing.Starters = append(parsing.Starters, l.files[name])
+	}
+	return &manifestgrade.Lab{
+		Name: l.Name, Parsing: parsing, Images: l.Images, Names: l.Names, Steps: l.Steps, Criteria: l.criteria,
+		Query:     string(l.files["grade.sql"]),
+		WithFiles: func(d *play.Desk, do func() error) error { return l.attempt("").within(d, starters, do) },
+		RunQuery: func(ctx context.Context, db *sqlx.DB) (results []manifestgrade.Result, err error) {
+			rows, err := l.attempt("").withQuery(ctx, db, nil)
+			for _, r := range rows {
+				results = append(results, manifestgrade.Result{
+					Criterion: r.Criterion, Points: r.worth(), Passed: r.Passed, Seen: r.Seen, Hint: r.Hint,
+				})
+			}
+			return results, err
+		},
+	}
+}
+
+// judgeManifests is the work of one student's process. It writes a first verdict as soon as the points are final.
+func (l *Lab) judgeManifests(ctx context.Context, t *manifestgrade.Task, v *verdict) error {
+	// The process is short-lived, so it collects garbage rarely, until it nears its memory limit.
+	debug.SetGCPercent(400)
+	debug.SetMemoryLimit(maxMemory * 3 / 4)
+	report, err := t.Grade(ctx, l.forManifests(), func(early manifestgrade.Report) error {
+		v.setReport(early)
+		return json.NewEncoder(v.out).Encode(v)
+	})
+	v.setReport(report)
+	return err
+}
+
+func (v *verdict) setReport(report manifestgrade.Report) {
+	v.Handin = Handin{Findings: report.Findings, Notes: report.Notes}
+	for _, r := range report.Results {
+		result := Result{
+			Criterion: r.Criterion, Passed: r.Passed, Seen: r.Seen, Details: r.Details, Hint: r.Hint, Review: r.Review,
+		}
+		result.setWorth(r.Points)
+		v.Handin.Results = append(v.Handin.Results, result)
+	}
+	v.Steps = report.Steps
+	v.OtherPorts = report.OtherPorts
+	v.setDoubt(report.Doubt)
 }
 
 // InspectManifests is [Inspect] for the cluster in which a student's manifests are graded.
@@ -205,8 +266,8 @@ func (l *Lab) InspectManifests(ctx context.Context, from string, use func(*play.
 		if err != nil {
 			return "", err
 		}
-		task := manifestTask{Submission: s, Keep: filepath.Join(data, "cluster.db")}
-		verdicts, err := l.runManifestTasks(ctx, []manifestTask{task}, ManifestTimeout, func(int, int) {})
+		task := manifestgrade.Task{Submission: s, Keep: filepath.Join(data, "cluster.db")}
+		verdicts, err := l.runManifestTasks(ctx, []manifestgrade.Task{task}, ManifestTimeout, func(int, int) {})
 		if err != nil {
 			return "", err
 		}

@@ -1,12 +1,10 @@
-package lab
+package manifestgrade_test
 
 import (
 	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -15,60 +13,6 @@ import (
 )
 
 var additionSeeds = flag.Uint64("addition-seeds", 1, "how many sets of harmless files each answer gets")
-
-type tree = map[string]string
-
-// A gradeCase is a repository, its outcome, and a part of its marks or feedback.
-type gradeCase struct {
-	files             tree
-	outcome, feedback string
-}
-
-func labOf(t *testing.T, setup, settings, query string) *Lab {
-	l := &Lab{Name: "shop", files: map[string][]byte{
-		"task.md": []byte("# Shop"), "setup.txt": []byte(setup), "lab.yaml": []byte(settings),
-	}}
-	if query != "" {
-		l.files["grade.sql"] = []byte(query)
-	}
-	must(t, l.parse())
-	return l
-}
-
-// gradeCases grades the repositories as one class, which shares the lab's setup.
-func gradeCases(t *testing.T, l *Lab, cases map[string]gradeCase) map[string]*Handin {
-	dir := t.TempDir()
-	var tasks []manifestTask
-	for student, c := range cases {
-		for name, text := range c.files {
-			name = filepath.Join(dir, student, name)
-			must(t, os.MkdirAll(filepath.Dir(name), 0o700))
-			must(t, os.WriteFile(name, []byte(text), 0o600))
-		}
-		tasks = append(tasks, manifestTask{Submission: manifests.One(filepath.Join(dir, student))})
-	}
-	class, err := l.gradeTasks(t.Context(), tasks, 10*time.Minute, func(int, int) {})
-	must(t, err)
-	handins := map[string]*Handin{}
-	for _, h := range class.Handins {
-		handins[h.Student] = &h
-	}
-	return handins
-}
-
-func expectGrades(t *testing.T, l *Lab, cases map[string]gradeCase) {
-	handins := gradeCases(t, l, cases)
-	for name, want := range cases {
-		t.Run(name, func(t *testing.T) {
-			h := handins[name]
-			feedback := fmt.Sprint(h.Refused, h.reviews(), h.allFindings())
-			t.Log(feedback)
-			if outcome(h) != want.outcome || !strings.Contains(feedback, want.feedback) {
-				t.Errorf("got %s, want %s with %q\n%+v", outcome(h), want.outcome, want.feedback, h.Results)
-			}
-		})
-	}
-}
 
 // shopWithout returns the example's answer without the object of one kind.
 func shopWithout(t *testing.T, kind string, edits ...string) (text string) {
@@ -187,10 +131,10 @@ func TestDescribedPortsOverrideDeclaredOnes(t *testing.T) {
 	dir := writeRepositories(t, map[string]string{"ada": with("targetPort: 80", "targetPort: 81"), "bob": with()})
 	class, err := l.Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
 	must(t, err)
-	if got := class.Handins[0].findings(manifests.Failing); got != nil {
+	if got := findingsOf(&class.Handins[0], manifests.Failing); len(got) > 0 {
 		t.Errorf("the described port fails: %q", got)
 	}
-	expectText(t, "the feedback", fmt.Sprint(class.Handins[1].allFindings()), "is 80, but ada/shop listens on port 81.")
+	expectText(t, "the feedback", class.Handins[1].Findings, "is 80, but ada/shop listens on port 81.")
 	var summary strings.Builder
 	class.Table(&summary)
 	expectText(t, "the summary", summary.String(), "most submissions declare other ports for ada/shop\n")
@@ -256,37 +200,4 @@ func TestHarmlessFilesChangeNoPointsOrMarks(t *testing.T) {
 		}
 	}
 	expectGrades(t, mustOpen(t, manifestLab), cases)
-}
-
-func TestRejectedDraftsCostNoCluster(t *testing.T) {
-	var valid, drafts string
-	for _, name := range []string{"cart", "menu", "till"} {
-		object := "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: " + name + "}, immutable: %s}\n"
-		valid += fmt.Sprintf(object, "true")
-		drafts += fmt.Sprintf(object, "<YES OR NO>")
-	}
-	l := labOf(t, "", "manifests: true", `SELECT 'three' AS criterion, 1 AS points, count(*) = 3 AS passed
-		FROM lab_objects WHERE json ->> 'immutable' AND was IS NULL`)
-	job := manifestTask{Dir: t.TempDir(), Answer: map[string][]byte{"a.yaml": []byte(valid), "b.yaml": []byte(drafts)}}
-	set, err := job.read(t.Context(), l)
-	must(t, err)
-	best, trials, err := job.tryPlans(t.Context(), l, set)
-	must(t, err)
-	if got := outcome(&Handin{Results: best.results}); got != "+" || len(trials) != 1 {
-		t.Errorf("got %s from %d clusters, want + from one", got, len(trials))
-	}
-}
-
-func TestGradebookListsScoresWithMarks(t *testing.T) {
-	roster := filepath.Join(t.TempDir(), "class.csv")
-	must(t, os.WriteFile(roster, []byte("username,score\nada-l,\nbob,\n"), 0o600))
-	book, err := mustOpen(t, manifestLab).OpenGradebook(roster, "", "")
-	must(t, err)
-	var log strings.Builder
-	must(t, book.Fill(&Class{Handins: []Handin{
-		{Student: "cloud-shop-ada-l", Results: []Result{{Points: 3, Review: "a doubt"}, {Points: 2, Passed: true}}},
-		{Student: "cloud-shop-bob", Results: []Result{{Points: 3}, {Points: 2}}},
-	}}, &log))
-	expectText(t, "the report", log.String(), "ada-l: scored 2; the marks concern 3 points\n\n")
-	expectText(t, "the report", log.String(), "2 of 2 students")
 }

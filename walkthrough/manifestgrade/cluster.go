@@ -1,4 +1,4 @@
-package lab
+package manifestgrade
 
 import (
 	"context"
@@ -15,14 +15,17 @@ import (
 
 	"kuberow/internal/base/imagemodel"
 	"kuberow/internal/diagnose"
+	"kuberow/internal/receipt"
 	"kuberow/internal/server"
 	"kuberow/walkthrough/internal/manifests"
 	"kuberow/walkthrough/play"
 )
 
 const (
-	maxPods     = 300 // ever created, so that the result does not depend on when they are counted
-	tooManyPods = 4   // the exit status for more
+	// MaxPods limits the pods that were ever created, so that the result does not depend on when they are counted.
+	MaxPods = 300
+	// ExitTooManyPods is the exit status of the grading process if there are more.
+	ExitTooManyPods = 4
 
 	// These are on the cluster's clock. Within warmUp, a liveness probe with the default period has time to fail.
 	warmUp     = time.Minute
@@ -39,7 +42,7 @@ type planTrial struct {
 	student  string
 
 	stuck      []string // the objects that did not settle in time, and are not waited for again
-	steps      []stepResult
+	steps      []StepResult
 	guesses    *guessLog
 	findings   []manifests.Finding
 	rejections []manifests.Rejection
@@ -52,6 +55,16 @@ type planTrial struct {
 }
 
 func databaseIn(dir string) string { return filepath.Join(dir, ".kuberow", "cluster.db") }
+
+// SetUp calls run on a new cluster in dir, and returns the path of the resulting database, for [Task.Start].
+func (l *Lab) SetUp(ctx context.Context, dir string, run func(*play.Desk) error) (string, error) {
+	d, err := l.openIsolated(ctx, dir, "", nil, nil)
+	if err != nil {
+		return "", err
+	}
+	err = run(d)
+	return databaseIn(dir), errors.Join(err, d.Close())
+}
 
 // openIsolated starts a cluster that neither its objects nor its commands can reach out of. It continues from the
 // database start, unless that is empty.
@@ -90,8 +103,8 @@ func (t *planTrial) play(ctx context.Context, l *Lab, finish func(*planTrial, *p
 	if err := t.settle(ctx, d); err != nil {
 		return err
 	}
-	t.results = make([]Result, len(l.criteria))
-	return l.attempt("").within(d, l.starterFiles(), func() error {
+	t.results = make([]Result, len(l.Criteria))
+	return l.WithFiles(d, func() error {
 		if err := t.runSteps(ctx, l, d); err != nil {
 			return err
 		}
@@ -126,7 +139,7 @@ func (t *planTrial) playAll(ctx context.Context, l *Lab) error {
 	if err != nil {
 		return err
 	}
-	for i, c := range l.criteria {
+	for i, c := range l.Criteria {
 		if c.Hidden {
 			t.results[i] = full.results[i]
 		}
@@ -198,8 +211,8 @@ func limitPods(ctx context.Context, db *sqlx.DB) (stop func()) {
 	const query = `SELECT count(*) FROM kv WHERE key GLOB '/registry/pods/*' AND version = 1`
 	check := func() {
 		var created int
-		if db.GetContext(ctx, &created, query) == nil && created > maxPods {
-			os.Exit(tooManyPods)
+		if db.GetContext(ctx, &created, query) == nil && created > MaxPods {
+			os.Exit(ExitTooManyPods)
 		}
 	}
 	done := make(chan struct{})
@@ -219,13 +232,18 @@ func limitPods(ctx context.Context, db *sqlx.DB) (stop func()) {
 	}
 }
 
-// grade queries the stopped cluster's own file. This process wrote it, so it needs none of the checks in receive.go.
+// grade queries the stopped cluster's own file. This process wrote it, so it needs no validation.
 func (t *planTrial) grade(ctx context.Context, l *Lab) error {
 	db, err := openWithSteps(ctx, databaseIn(t.dir), t.steps)
 	if err != nil {
-		return fmt.Errorf(unanswered+"%w", err)
+		return fmt.Errorf(receipt.CheckerFailed+"%w", err)
 	}
 	defer func() { _ = db.Close() }()
-	t.results, err = l.attempt("").withQuery(ctx, db, t.results)
-	return err
+	rows, err := l.RunQuery(ctx, db)
+	if err != nil {
+		t.results = nil
+		return err
+	}
+	t.results = append(t.results, rows...)
+	return nil
 }

@@ -1,4 +1,4 @@
-package lab
+package manifestgrade_test
 
 import (
 	"bytes"
@@ -15,15 +15,11 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"kuberow/walkthrough/lab"
 )
 
 const starterRepository = manifestLab + "/starter"
-
-func readAll(t *testing.T, name string) []byte {
-	content, err := os.ReadFile(name)
-	must(t, err)
-	return content
-}
 
 // runWorkflow runs the starter's commands as GitHub does, and returns the job's summary. settings replace those that a
 // teacher enters.
@@ -67,7 +63,7 @@ func runWorkflow(t *testing.T, answer string, settings map[string]string) (summa
 }
 
 func TestStarterWorkflow(t *testing.T) {
-	if !exists("/usr/bin/curl") { // TestMain has emptied PATH
+	if _, err := os.Stat("/usr/bin/curl"); err != nil { // TestMain has emptied PATH
 		t.Skip("curl is not installed")
 	}
 	l := mustOpen(t, manifestLab)
@@ -78,9 +74,8 @@ func TestStarterWorkflow(t *testing.T) {
 	must(t, err)
 	packed, err := l.Packed()
 	must(t, err)
-	corrected := mustOpen(t, manifestLab)
-	corrected.files["setup.txt"] = slices.Concat(l.files["setup.txt"], []byte("\nkubectl create configmap extra\n"))
-	must(t, corrected.parse())
+	setup := string(readAll(t, manifestLab+"/setup.txt"))
+	corrected := editedExample(t, "setup.txt", setup, setup+"\nkubectl create configmap extra\n")
 	repacked, err := corrected.Packed()
 	must(t, err)
 	downloads := map[string][]byte{"/kuberow": readAll(t, self), "/lab": packed, "/corrected": repacked}
@@ -96,7 +91,7 @@ func TestStarterWorkflow(t *testing.T) {
 	wrong := shopAnswer(t, "targetPort: 80", "targetPort: 81")
 	for name, c := range map[string]struct {
 		answer, setting, value, want string
-		checkedWith                  *Lab
+		checkedWith                  *lab.Lab
 	}{
 		"right":          {right, "", "", "10 of 10 points\n    Graded by kuberow v", l},
 		"wrong":          {wrong, "", "", "The targetPort is 81", l},
@@ -116,7 +111,7 @@ func TestStarterWorkflow(t *testing.T) {
 			if (err == nil) != passes || !strings.Contains(summary, c.want) {
 				t.Errorf("%v; want %q in the summary:\n%s", err, c.want, summary)
 			}
-			for _, version := range []*Lab{l, corrected} {
+			for _, version := range []*lab.Lab{l, corrected} {
 				if strings.Contains(summary, version.Digest()) != (version == c.checkedWith) {
 					t.Errorf("the summary is wrong about the digest %s:\n%s", version.Digest(), summary)
 				}

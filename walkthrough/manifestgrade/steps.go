@@ -1,4 +1,4 @@
-package lab
+package manifestgrade
 
 import (
 	"context"
@@ -11,18 +11,19 @@ import (
 
 	"kuberow/internal/base/dbfile"
 	"kuberow/internal/base/shellword"
+	"kuberow/internal/receipt"
 	"kuberow/walkthrough/internal/cmdline"
 	"kuberow/walkthrough/play"
 )
 
-// A step is a command of the teacher's that runs after a student's manifests are applied.
-type step struct {
+// A Step is a command of the teacher's that runs after a student's manifests are applied.
+type Step struct {
 	Name string `json:"name,omitempty"`
 	Run  string `json:"run"`
 }
 
-// stepResult is the result of a step, which is a row of lab_steps, or of a criterion's command.
-type stepResult struct {
+// StepResult is the result of a step, which is a row of lab_steps, or of a criterion's command.
+type StepResult struct {
 	Name, Command string
 	Status        int
 	Output        string
@@ -33,17 +34,18 @@ type stepResult struct {
 	criterion string // the name of the one whose command it is
 }
 
-// stepsTable is created after the cluster has stopped, so nothing in a submission can write to it.
-const stepsTable = `CREATE TABLE lab_steps (name TEXT, command TEXT, status INTEGER, output TEXT, raw_output TEXT)`
+// StepsTable creates lab_steps. It runs after the cluster has stopped, so nothing in a submission can write to it.
+const StepsTable = `CREATE TABLE lab_steps (name TEXT, command TEXT, status INTEGER, output TEXT, raw_output TEXT)`
 
 const maxStepOutput = 64 << 10
 
-func checkSteps(steps []step) error {
+// CheckSteps rejects a command that cannot be parsed, and two steps with the same name.
+func CheckSteps(steps []Step) error {
 	for i, s := range steps {
 		if _, err := play.Words(s.Run); err != nil {
 			return fmt.Errorf("step %d: run: %w", i+1, err)
 		}
-		if s.Name != "" && slices.ContainsFunc(steps[:i], func(earlier step) bool { return earlier.Name == s.Name }) {
+		if s.Name != "" && slices.ContainsFunc(steps[:i], func(earlier Step) bool { return earlier.Name == s.Name }) {
 			return fmt.Errorf("two steps are named %q", s.Name)
 		}
 	}
@@ -60,7 +62,7 @@ func (t *planTrial) runSteps(ctx context.Context, l *Lab, d *play.Desk) error {
 	return nil
 }
 
-func (t *planTrial) runStep(ctx context.Context, l *Lab, d *play.Desk, s step, criterion string) error {
+func (t *planTrial) runStep(ctx context.Context, l *Lab, d *play.Desk, s Step, criterion string) error {
 	t.guesses.enter(len(t.steps))
 	result, err := typeStep(ctx, d, s, l.Names)
 	t.guesses.enter(betweenSteps)
@@ -72,22 +74,22 @@ func (t *planTrial) runStep(ctx context.Context, l *Lab, d *play.Desk, s step, c
 	return t.settle(ctx, d)
 }
 
-func typeStep(ctx context.Context, d *play.Desk, s step, queries play.Names) (stepResult, error) {
+func typeStep(ctx context.Context, d *play.Desk, s Step, queries play.Names) (StepResult, error) {
 	words, err := play.Words(s.Run)
 	if err != nil {
-		return stepResult{}, err
+		return StepResult{}, err
 	}
 	names := queries.Choose("", d.Databases()...) // again for each step, since pods get replaced
 	for i, word := range words {                  // word by word, so that a student's value cannot add arguments
 		words[i] = names.ReplaceContext(ctx, word)
 	}
 	if err := names.Err(); err != nil {
-		return stepResult{}, err
+		return StepResult{}, err
 	}
-	raw, status, err := d.Type(ctx, withoutWaiting(words))
+	raw, status, err := d.Type(ctx, WithoutWaiting(words))
 	output := strings.TrimSuffix(raw, fmt.Sprintf("command terminated with exit code %d\n", status))
 	output = strings.TrimSpace(output[:min(len(output), maxStepOutput)])
-	return stepResult{
+	return StepResult{
 		Name: s.Name, Command: strings.Join(words, " "), run: s.Run, quoted: shellword.Join(words),
 		Status: status, Output: output, RawOutput: raw[:min(len(raw), maxStepOutput)],
 	}, err
@@ -100,8 +102,8 @@ var noWait = map[string]string{
 	"exec": "--pod-running-timeout=1s", "logs": "--pod-running-timeout=1s",
 }
 
-// withoutWaiting returns the command line for words.
-func withoutWaiting(words []string) string {
+// WithoutWaiting returns the command line for words, with a flag that keeps kubectl from waiting for the clock.
+func WithoutWaiting(words []string) string {
 	if c, err := cmdline.Parse(words); err == nil && noWait[c.Verb] != "" { // Type reports an error
 		end := slices.Index(words, "--")
 		if end < 0 {
@@ -112,14 +114,6 @@ func withoutWaiting(words []string) string {
 	return shellword.Join(words)
 }
 
-func typeWithoutWaiting(ctx context.Context, d *play.Desk, line string) error {
-	words, err := play.Words(line)
-	if err != nil {
-		return err
-	}
-	return typeLine(ctx, d, withoutWaiting(words))
-}
-
 // openForGrading opens the database of a stopped cluster.
 func openForGrading(ctx context.Context, path string) (*sqlx.DB, error) {
 	db, err := sqlx.Open("sqlite", dbfile.URI(path, "mode=rw&_pragma=synchronous(off)"))
@@ -127,20 +121,20 @@ func openForGrading(ctx context.Context, path string) (*sqlx.DB, error) {
 		return nil, err
 	}
 	db.SetMaxOpenConns(1)
-	if err := limit(ctx, db); err != nil {
+	if err := receipt.LimitSQL(ctx, db); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	return db, nil
 }
 
 // openWithSteps is openForGrading, and adds the table lab_steps.
-func openWithSteps(ctx context.Context, path string, steps []stepResult) (*sqlx.DB, error) {
+func openWithSteps(ctx context.Context, path string, steps []StepResult) (*sqlx.DB, error) {
 	db, err := openForGrading(ctx, path)
 	if err != nil {
 		return nil, err
 	}
-	steps = slices.DeleteFunc(slices.Clone(steps), func(s stepResult) bool { return s.criterion != "" })
-	_, err = db.ExecContext(ctx, stepsTable)
+	steps = slices.DeleteFunc(slices.Clone(steps), func(s StepResult) bool { return s.criterion != "" })
+	_, err = db.ExecContext(ctx, StepsTable)
 	if err == nil && len(steps) > 0 {
 		_, err = db.NamedExecContext(ctx, `INSERT INTO lab_steps (name, command, status, output, raw_output)
 			VALUES (:name, :command, :status, :output, :raw_output)`, steps)

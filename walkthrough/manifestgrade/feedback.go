@@ -1,4 +1,4 @@
-package lab
+package manifestgrade
 
 // What the feedback reports once the points and marks are final. Nothing here can change them.
 

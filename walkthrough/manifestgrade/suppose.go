@@ -1,4 +1,4 @@
-package lab
+package manifestgrade
 
 // Pods that wait for something fail many criteria, of which some would fail anyway. To tell these apart, the grader
 // supplies what the student's own cluster may have had, and grades again.

@@ -1,10 +1,11 @@
-package lab
+package manifestgrade_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"kuberow/walkthrough/internal/manifests"
 )
 
 const claimManifests = `
@@ -63,9 +64,39 @@ func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
 	}
 	for _, h := range class.Handins {
 		want := cases[h.Student]
-		feedback := fmt.Sprint(h.Refused, h.reviews(), h.allFindings())
+		feedback := reasons(&h)
 		if outcome(&h) != want.outcome || !strings.Contains(feedback, want.feedback) {
 			t.Errorf("%s: got %s, want %s with %q\n%s", h.Student, outcome(&h), want.outcome, want.feedback, feedback)
 		}
+	}
+}
+
+// A pod that fits no node is tried again, because it may fit the nodes of the student's own cluster.
+func TestGradingOnAnyNode(t *testing.T) {
+	planOf := func(t *testing.T, spec string) manifests.Plan {
+		t.Helper()
+		pod := "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {" + spec + "}}"
+		files := manifests.Files{Content: map[string][]byte{"pod.yaml": []byte(pod)}}
+		set, err := manifests.Parse(files, manifests.Options{})
+		must(t, err)
+		plans, _ := set.Plans()
+		return plans[0]
+	}
+	affinity := func(terms string) string {
+		return "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [" +
+			terms + "]}}}"
+	}
+	const ownNode = "{matchExpressions: [{key: disk, operator: Exists}]}"
+	const everyNode = "{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}"
+	for name, c := range map[string]struct{ spec, want string }{
+		"node name":     {"hostname: a, nodeName: minikube", "hostname: a"},
+		"node selector": {"hostname: a, nodeSelector: {disk: mine}", "hostname: a"},
+		"node affinity": {affinity(ownNode), affinity(ownNode + ", " + everyNode)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := planOf(t, c.spec).OnAnyNode(); !got.Equal(planOf(t, c.want)) {
+				t.Errorf("got the spec %v, want %s", got[0][0].Object["spec"], c.want)
+			}
+		})
 	}
 }

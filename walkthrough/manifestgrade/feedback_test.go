@@ -1,4 +1,4 @@
-package lab
+package manifestgrade_test
 
 import (
 	"fmt"

@@ -1,14 +1,16 @@
-package lab
+package manifestgrade_test
 
 import (
 	"os"
 	"regexp"
 	"strings"
 	"testing"
+
+	"kuberow/walkthrough/lab"
 )
 
 // manualsLab puts the example and the recipes of the manual together, as a teacher would.
-func manualsLab(t *testing.T) *Lab {
+func manualsLab(t *testing.T) *lab.Lab {
 	page, err := os.ReadFile("../../docs/grading-manifests.md")
 	must(t, err)
 	blocks := map[string]string{}
