@@ -229,7 +229,7 @@ func (h *hub) loadAssignments() error {
 		return err
 	}
 	for _, a := range h.assignments {
-		err := a.prepare(h.ctx)
+		err := a.prepareStored(h.ctx)
 		if err == nil {
 			err = a.acceptReplacedText(h.db)
 		}

@@ -39,7 +39,7 @@ func wantSensitive(t *testing.T, name, content, want string) string {
 func savedAs(text string) []string {
 	return []string{
 		text, "\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"), strings.ReplaceAll(text, "\n", "\r"),
-		utf16Of(text, false), "\xff\xfe" + utf16Of(text, false), "\xfe\xff" + utf16Of(text, true),
+		"\xff\xfe" + utf16Of(text, false), "\xfe\xff" + utf16Of(text, true),
 	}
 }
 

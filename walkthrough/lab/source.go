@@ -190,7 +190,7 @@ func (l *Lab) load(packed bool) error {
 		switch {
 		case err != nil && !packed && slices.Contains(textFiles, name):
 			return err
-		case err != nil, strings.HasPrefix(name, starterDir) && isBinary(l.files[name]):
+		case err != nil:
 			continue
 		case name == "task.md" || name == "setup.txt":
 			text = textfile.TrimLines(text)

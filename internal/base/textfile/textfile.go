@@ -1,20 +1,21 @@
 // Package textfile reads text files as editors, shells and Git save them.
 //
-// The result is always UTF-8 with LF line endings and no byte order mark (BOM). The input may be UTF-8 or UTF-16.
-// Legacy code pages cannot be told apart, so they are rejected with an error that names the file and the line.
+// The result is always UTF-8 with LF line endings and no byte order mark (BOM). The input may be UTF-8, or UTF-16
+// with a BOM. Anything else is rejected with an error that names the file and the line.
 package textfile
 
 import (
 	"bufio"
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"unicode/utf16"
-	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Read reads and decodes the file at path. Errors from os.ReadFile are returned unchanged.
@@ -61,146 +62,84 @@ func TrimLines(text []byte) []byte {
 // NewReader decodes a stream. It returns each line as soon as it is complete, so it can read from
 // an interactive pipe, and it returns no part of a short line that has an encoding error.
 func NewReader(name string, r io.Reader) io.Reader {
-	return &reader{name: name, in: bufio.NewReader(r)}
+	decoder := transform.Chain(strict{unicode.BOMOverride(transform.Nop)}, encoding.UTF8Validator)
+	return &reader{name: name, in: bufio.NewReaderSize(transform.NewReader(r, decoder), chunkSize), line: 1}
 }
 
-const (
-	bom = '\uFEFF'
-	// chunkSize bounds how much of one long line is buffered.
-	chunkSize = 64 << 10
-)
+// chunkSize bounds how much of one long line is buffered.
+const chunkSize = 64 << 10
 
 type reader struct {
-	name    string
-	in      *bufio.Reader
-	order   binary.ByteOrder // of UTF-16; nil for UTF-8
-	line    int              // from 1; 0 until the encoding is known
-	started bool             // a character has been read, so U+FEFF is no longer a BOM
-	decoded []byte
-	err     error
+	name   string
+	in     *bufio.Reader
+	line   int
+	unread []byte // nil until the first chunk has been read
+	err    error
 }
 
 func (r *reader) Read(p []byte) (int, error) {
-	if r.line == 0 {
-		r.line = 1
-		r.err = r.detect()
+	if len(r.unread) == 0 && r.err == nil {
+		r.unread, r.err = r.readLine()
 	}
-	if len(r.decoded) == 0 && r.err == nil {
-		r.decoded, r.err = r.readLine()
-	}
-	if len(r.decoded) == 0 {
+	if len(r.unread) == 0 {
 		return 0, r.err
 	}
-	n := copy(p, r.decoded)
-	r.decoded = r.decoded[n:]
+	n := copy(p, r.unread)
+	r.unread = r.unread[n:]
 	return n, nil
 }
 
-// detect chooses the encoding. UTF-16 without a BOM is recognized if it starts with an ASCII character.
-func (r *reader) detect() error {
-	head, err := r.in.Peek(2)
-	if errors.Is(err, io.EOF) {
-		return nil
-	}
-	if err != nil {
-		return err
+// readLine returns a line, or a chunk of a long one.
+func (r *reader) readLine() ([]byte, error) {
+	line, err := r.in.ReadSlice('\n')
+	if r.unread == nil {
+		line = bytes.TrimLeft(line, "\uFEFF") // a conversion can add a second BOM
 	}
 	switch {
-	case string(head) == "\xff\xfe" || head[1] == 0:
-		r.order = binary.LittleEndian
-	case string(head) == "\xfe\xff" || head[0] == 0:
-		r.order = binary.BigEndian
-	default:
-		return nil
-	}
-	head, err = r.in.Peek(4)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	if string(head) == "\xff\xfe\x00\x00" || string(head) == "\x00\x00\xfe\xff" {
-		return r.encodingError("UTF-32 is not supported")
-	}
-	return nil
-}
-
-// plainLines consumes the complete lines that are already buffered, if none needs decoding. The result is valid until
-// the next read.
-func (r *reader) plainLines() []byte {
-	if r.order != nil || !r.started {
-		return nil
-	}
-	text, _ := r.in.Peek(r.in.Buffered())
-	text = text[:bytes.LastIndexByte(text, '\n')+1]
-	if bytes.IndexByte(text, '\r') >= 0 || bytes.IndexByte(text, 0) >= 0 || !utf8.Valid(text) {
-		return nil
-	}
-	r.line += bytes.Count(text, []byte("\n"))
-	_, _ = r.in.Discard(len(text)) // it is buffered
-	return text
-}
-
-func (r *reader) readLine() ([]byte, error) {
-	if lines := r.plainLines(); len(lines) > 0 {
-		return lines, nil
-	}
-	var line []byte
-	for {
-		c, err := r.readRune()
-		switch {
-		case errors.Is(err, io.EOF):
-			return line, io.EOF
-		case err != nil:
-			return nil, err
-		case c == 0:
-			return nil, r.encodingError("found a NUL character, so the file is binary or mixes encodings")
-		case c == bom && !r.started:
-			continue
+	case bytes.IndexByte(line, 0) >= 0:
+		return nil, r.encodingError("found a NUL, as in a binary file or in UTF-16 without a byte order mark")
+	case errors.Is(err, encoding.ErrInvalidUTF8):
+		return nil, r.encodingError("invalid text, which is damaged or in a legacy encoding such as Windows-1252")
+	case errors.Is(err, bufio.ErrBufferFull):
+		if chunk, found := bytes.CutSuffix(line, []byte("\r")); found { // it may begin a CRLF
+			return chunk, r.in.UnreadByte()
 		}
-		r.started = true
-		if c == '\n' {
-			r.line++
-			return append(bytes.TrimRight(line, "\r"), '\n'), nil
-		}
-		line = utf8.AppendRune(line, c)
-		// Avoid splitting a CRLF between two chunks.
-		if len(line) >= chunkSize && c != '\r' || len(line) >= 2*chunkSize {
-			return line, nil
-		}
+		return line, nil
+	case err != nil:
+		return line, err
 	}
-}
-
-func (r *reader) readRune() (rune, error) {
-	if r.order == nil {
-		c, size, err := r.in.ReadRune()
-		if c == utf8.RuneError && size == 1 {
-			return 0, r.encodingError("invalid UTF-8, probably Windows-1252 (ANSI) or another legacy encoding")
-		}
-		return c, err
-	}
-	high, err := r.readUnit()
-	if err != nil || !utf16.IsSurrogate(high) {
-		return high, err
-	}
-	low, err := r.readUnit()
-	if err != nil && !errors.Is(err, io.EOF) {
-		return 0, err
-	}
-	if c := utf16.DecodeRune(high, low); c != utf8.RuneError {
-		return c, nil
-	}
-	return 0, r.encodingError("invalid UTF-16")
-}
-
-// readUnit reads one UTF-16 code unit.
-func (r *reader) readUnit() (rune, error) {
-	var unit [2]byte
-	_, err := io.ReadFull(r.in, unit[:])
-	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return 0, r.encodingError("truncated UTF-16")
-	}
-	return rune(r.order.Uint16(unit[:])), err
+	r.line++
+	return append(bytes.TrimRight(line, "\r\n"), '\n'), nil
 }
 
 func (r *reader) encodingError(problem string) error {
 	return fmt.Errorf("%s: line %d: %s; save it as UTF-8", r.name, r.line, problem)
+}
+
+// strict makes a decoder fail where it has replaced damaged UTF-16 with U+FFFD. Intact text may have that character too.
+type strict struct{ transform.Transformer }
+
+func (s strict) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
+	nDst, nSrc, err = s.Transformer.Transform(dst, src, atEOF)
+	if i := bytes.Index(dst[:nDst], []byte("\uFFFD")); i >= 0 {
+		if enc, _ := EncodingOf(dst[:nDst], src[:nSrc]); enc == nil {
+			return i, nSrc, encoding.ErrInvalidUTF8
+		}
+	}
+	return nDst, nSrc, err
+}
+
+// EncodingOf returns the encoding and the BOM that turn decoded text back into raw, or nil if decoding has changed it.
+func EncodingOf(text, raw []byte) (enc encoding.Encoding, bom []byte) {
+	for _, enc := range []encoding.Encoding{
+		encoding.Nop,
+		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
+		unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+	} {
+		encoded, _ := enc.NewEncoder().Bytes(text) // these encoders do not fail
+		if bom, found := bytes.CutSuffix(raw, encoded); found {
+			return enc, bom
+		}
+	}
+	return nil, nil
 }
