@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"kuberow/internal/base/lazyregexp"
 )
@@ -44,11 +45,15 @@ var headings = map[role]string{
 func rolesOf(r row) (roles []role, identifying int) {
 	roles = make([]role, len(r.cells))
 	for i := range r.cells {
-		for _, text := range r.readings(i) {
-			for role, words := range headings {
-				if slices.Contains(strings.Fields(words), fold(text)) {
-					roles[i] = role
-				}
+		heading := fold(r.value(i))
+		unreadable := strings.Count(heading, "\uFFFD")
+		matches := func(word string) bool {
+			mostlyReadable := len(word) > 5*unreadable // Prénom is prenom, but Größe is not grade
+			return word == heading || (mostlyReadable && resembles(heading, word, "?"))
+		}
+		for role, words := range headings {
+			if slices.ContainsFunc(strings.Fields(words), matches) {
+				roles[i] = role
 			}
 		}
 		if roles[i] >= firstName {
@@ -148,7 +153,7 @@ var statedMaximum = lazyregexp.New(`(?i)(?:Max[ _]?Points: ?|\[[^\[\]:]+: )(\d+(
 // columnsWhere returns the columns that match and do not identify students.
 func (g *Gradebook) columnsWhere(matches func(heading string, r role) bool) (found []int) {
 	for i, r := range g.roles {
-		if r < firstName && slices.ContainsFunc(g.rows[g.header].readings(i), func(h string) bool { return matches(h, r) }) {
+		if r < firstName && matches(g.rows[g.header].value(i), r) {
 			found = append(found, i)
 		}
 	}
@@ -189,6 +194,8 @@ func (g *Gradebook) findColumn(c Column) (int, error) {
 	case c.Heading != "":
 		all := g.columnsWhere(func(string, role) bool { return true })
 		return 0, fmt.Errorf("no grade column is named %q; the candidates are %q", c.Heading, g.headingsOf(all))
+	case g.legacy && strings.ContainsFunc(c.Names[0], func(r rune) bool { return r > unicode.MaxASCII }):
+		return 0, fmt.Errorf("the file is not Unicode, so the column %q cannot be found or added; %s", c.Names[0], saveAsUTF8)
 	}
 	return noColumn, nil
 }

@@ -64,6 +64,9 @@ func read(raw []byte) (*Gradebook, error) {
 		return nil, err
 	}
 	g, err := findHeader(blank, text)
+	if errors.Is(err, errNoIdentity) && blank.legacy {
+		return nil, fmt.Errorf("%w; the file is not Unicode, so %s", err, saveAsUTF8)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -122,6 +125,9 @@ func (g *Gradebook) Matches(scores []Score) int {
 func (g *Gradebook) matchEach(scores []Score, report *Report, use func(*student, Score)) {
 	matched := map[*student][]Score{}
 	mentioned := map[*student]bool{}
+	if g.legacy {
+		report.warn("the gradebook is not Unicode, so only its ASCII values can match; to match all, %s", saveAsUTF8)
+	}
 	for _, score := range scores {
 		rows, err := g.match(score)
 		for _, s := range rows {

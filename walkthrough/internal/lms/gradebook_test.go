@@ -7,9 +7,7 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 )
 
 // Braces mark the text that Fill must add. Every other byte must stay.
@@ -33,9 +31,8 @@ func TestFillKeepsTheRestOfTheFile(t *testing.T) {
 		"Email{,repair}\nzoe.li@example.edu{,2.5}\n",
 	} {
 		for _, enc := range []encoding.Encoding{
-			unicode.UTF8, unicode.UTF8BOM, charmap.Windows1252, charmap.Macintosh,
-			unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
-			utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
+			unicode.UTF8, unicode.UTF8BOM,
+			unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 		} {
 			in, _ := enc.NewEncoder().String(addition.ReplaceAllString(text, ""))
 			want, _ := enc.NewEncoder().String(addition.ReplaceAllString(text, "$1"))
@@ -139,6 +136,10 @@ func TestParseErrors(t *testing.T) {
 	for _, c := range []struct{ text, column, want string }{
 		{"", "", "empty"},
 		{"PK\x03\x04", "", "as CSV"},
+		{"N\x00a\x00m\x00e\x00", "", "save it as CSV UTF-8"},
+		{"\xff\xfe\x00\x00N\x00\x00\x00", "", "save it as CSV UTF-8"},
+		{"\xff\xfeI\x00D\x00\n\x001\x00\x3d\xd8", "", "damaged"},
+		{"\xd4\xc8\xce\n\xc8\xe2\xe0\xed\n", "", "save it as CSV UTF-8"},
 		{"a,b\n1,2", "", "no column identifies"},
 		{"Name,Grade\n", "", "no students"},
 		{"Name,Grade\n\"Ada,\n\"Bo\",", "", "row 2 has an unmatched quote"},

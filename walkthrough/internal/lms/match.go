@@ -2,6 +2,7 @@ package lms
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"unicode"
@@ -29,9 +30,12 @@ var (
 )
 
 // fold drops case, accents, spaces and punctuation. The vowel signs of other scripts are not accents, and stay.
+// So does U+FFFD, which may stand for a letter.
 func fold(text string) string {
 	return strings.Map(func(r rune) rune {
-		if accent := r >= 0x300 && r <= 0x36f; accent || !unicode.In(r, unicode.L, unicode.N, unicode.M) {
+		accent := r >= 0x300 && r <= 0x36f
+		inWord := unicode.In(r, unicode.L, unicode.N, unicode.M) || r == unicode.ReplacementChar
+		if accent || !inWord {
 			return -1
 		}
 		return r
@@ -45,6 +49,26 @@ func key(text string) string {
 	}
 	return fold(text)
 }
+
+func isUnreadable(text string) bool { return strings.ContainsRune(text, unicode.ReplacementChar) }
+
+// resembles reports whether a folded value with unreadable letters may be another one, as "zo\uFFFDli" may be "zoeli".
+// The wildcard "?" takes each of them for one letter, and "*" for a few. The readable letters must give some evidence.
+func resembles(value, other, wildcard string) bool {
+	if !isUnreadable(value) || !strings.ContainsFunc(value, unicode.IsLetter) || len(other) > len(value) {
+		return false
+	}
+	matches, _ := path.Match(strings.ReplaceAll(value, "\uFFFD", wildcard), other) // a bad pattern matches nothing
+	return matches
+}
+
+// mayHave reports whether a key is the student's, or would be if the row were readable.
+func (s *student) mayHave(k string) bool {
+	return slices.ContainsFunc(s.keys, func(own string) bool { return own == k || resembles(own, k, "*") })
+}
+
+// surelyHas reports whether a key is the student's, in every code page.
+func (s *student) surelyHas(k string) bool { return !isUnreadable(k) && slices.Contains(s.keys, k) }
 
 // addName allows the family name to come first or last.
 func (s *student) addName(name string) {
@@ -72,16 +96,10 @@ func (g *Gradebook) studentAt(index int) *student {
 	_, usesLastName := s.sources[fieldLastName]
 	if first < 0 && usesLastName { // beside a last name, Name may be the first name
 		first = slices.Index(g.roles, fullName)
-		for _, name := range r.readings(last) { // a submission may also have only one of the two
-			s.addName(name)
-		}
+		s.addName(r.value(last)) // a submission may also have only one of the two
 	}
-	given := r.readings(first)
-	family := r.readings(last)
-	for page := range max(len(given), len(family)) {
-		s.addName(given[page%len(given)] + " " + family[page%len(family)])
-	}
-	s.label = strings.TrimSpace(given[0] + " " + family[0])
+	s.label = strings.TrimSpace(r.value(first) + " " + r.value(last))
+	s.addName(s.label)
 	s.hasName = s.label != ""
 	var accounts []string
 	for i, role := range g.roles {
@@ -93,16 +111,12 @@ func (g *Gradebook) studentAt(index int) *student {
 			if i != first {
 				s.label = value
 			}
-			for _, name := range r.readings(i) {
-				s.addName(name)
-			}
+			s.addName(value)
 		case role >= account, role == other && email().FindString(value) == value:
 			value = strings.TrimSuffix(value, ".0") // an ID that was saved as a decimal number
 			s.addAccount(value)
 			if role == participant { // a roster of GitHub Classroom may have names
-				for _, name := range r.readings(i) {
-					s.addName(name)
-				}
+				s.addName(r.value(i))
 			}
 			g.readID(s, i, value)
 			accounts = append(accounts, value)
@@ -138,7 +152,7 @@ func (g *Gradebook) where(matches func(*student) bool) []*student {
 
 func (g *Gradebook) named(name string) []*student {
 	k := key(name)
-	return g.where(func(s *student) bool { return slices.Contains(s.keys, k) })
+	return g.where(func(s *student) bool { return s.mayHave(k) })
 }
 
 // uploaders returns the rows that may be the uploader's, and whether the gradebook has the IDs to be sure.
@@ -164,8 +178,8 @@ func (g *Gradebook) uploaders(u Uploader) (rows []*student, byID bool) {
 }
 
 // repositoryOf returns the outermost folder of a path that is a student's repository.
-func (g *Gradebook) repositoryOf(path string) Uploader {
-	for part := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '/' || r == '\\' }) {
+func (g *Gradebook) repositoryOf(file string) Uploader {
+	for part := range strings.FieldsFuncSeq(file, func(r rune) bool { return r == '/' || r == '\\' }) {
 		if slices.ContainsFunc(g.students, func(s *student) bool { return s.ids[github] == part }) {
 			return Uploader{System: github, Name: part, ID: part}
 		}
@@ -184,7 +198,7 @@ func (g *Gradebook) holdersOf(p Person) []*student {
 	return g.where(func(s *student) bool {
 		nameless := s.person.Name == s.person.Number
 		// Earlier releases imported only the first name from the columns Name and Surname.
-		firstNameOnly := slices.Contains(s.keys, key(name))
+		firstNameOnly := s.mayHave(key(name))
 		return p.SharedAccount(s.person) != "" && (nameless || s.person.IsCalled(name) || firstNameOnly)
 	})
 }
@@ -220,6 +234,10 @@ func (g *Gradebook) match(score Score) ([]*student, error) {
 	case 0:
 		return nil, fmt.Errorf("no row matches %q", score.Student)
 	case 1:
+		isNamed := rows[0].surelyHas(key(score.Student)) || rows[0].surelyHas(key(score.Uploader.Name))
+		if !byID && !isNamed && slices.ContainsFunc(rows[0].keys, isUnreadable) {
+			return rows, fmt.Errorf("%q could be %s, which is not Unicode", score.Student, labels(rows))
+		}
 		if own, other := score.Person.conflictWith(rows[0].person); own != "" {
 			return nil, fmt.Errorf("the row named %q has %s, but the roster has %s; if it is the same student, "+
 				"correct the roster", rows[0].person.Name, other, own)

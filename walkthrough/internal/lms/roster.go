@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/charmap"
+
 	"kuberow/internal/base/lazyregexp"
 )
 
@@ -93,17 +95,14 @@ func ReadRoster(raw []byte, codePage string) ([]Person, error) {
 }
 
 // OpenRoster finds a roster's columns, except for the chosen ones. Those count from 1, and 0 means none.
-// codePage, such as "Windows 1252", applies unless the file is Unicode. A roster creates names where filling in a
-// gradebook only compares them, so it must not guess an encoding.
+// codePage, such as "Windows 1252", applies unless the file is Unicode.
 func OpenRoster(raw []byte, codePage string, chosen map[Field]int) (*Roster, error) {
 	blank, text, err := decode(raw)
+	if err == nil && blank.legacy {
+		text, err = fromCodePage(text, codePage)
+	}
 	if err != nil {
 		return nil, err
-	}
-	for _, page := range codePages {
-		if blank.legacy && page.String() == codePage {
-			text, _ = page.NewDecoder().String(text) // unassigned bytes become U+FFFD
-		}
 	}
 	g, err := findHeader(blank, text)
 	if errors.Is(err, errNoIdentity) {
@@ -126,6 +125,26 @@ func OpenRoster(raw []byte, codePage string, chosen map[Field]int) (*Roster, err
 		}
 	}
 	return &Roster{g: g, hasChoice: len(chosen) > 0, chosenEmail: chosen[fieldEmail] > 0}, nil
+}
+
+// codePages are the encodings that a teacher can choose.
+var codePages = []*charmap.Charmap{
+	charmap.Windows1252, charmap.Macintosh, charmap.CodePage850, charmap.Windows1250, charmap.Windows1251,
+	charmap.Windows1253, charmap.Windows1254, charmap.Windows1255, charmap.Windows1256, charmap.Windows1257,
+}
+
+// fromCodePage decodes text that is not Unicode. It fails unless a code page of that name has all of its bytes.
+func fromCodePage(text, name string) (string, error) {
+	for _, page := range codePages {
+		if page.String() == name {
+			text, _ = page.NewDecoder().String(text) // unassigned bytes become U+FFFD
+		}
+	}
+	if i := strings.IndexRune(text, utf8.RuneError); i >= 0 {
+		row := 1 + max(strings.Count(text[:i], "\n"), strings.Count(text[:i], "\r"))
+		return "", fmt.Errorf("row %d is not Unicode; choose the encoding that the file has, or %s", row, saveAsUTF8)
+	}
+	return text, nil
 }
 
 // Columns does not need valid rows.
@@ -219,9 +238,6 @@ func (r *Roster) checkRow(s *student) error {
 		namedAsEmail := r.chosenEmail || strings.Contains(fold(heading), "mail")
 		holdsEmail := namedAsEmail && slices.Contains(g.layout.columns[fieldEmail], i)
 		switch earlier := seen[fold(heading)]; {
-		case !utf8.ValidString(entry.cells[i]):
-			return fmt.Errorf("is not Unicode; if %q is spelled correctly, choose the encoding Western European (Windows); "+
-				"otherwise choose another, or save the file as CSV UTF-8", value)
 		case earlier != "" && earlier != value:
 			return fmt.Errorf("has %q and %q in two columns named %q; delete one column", earlier, value, heading)
 		case holdsEmail && !email().MatchString(value) && !noValue().MatchString(value):

@@ -28,6 +28,7 @@ func TestReadRoster(t *testing.T) {
 func TestAmbiguousRosterIsRejected(t *testing.T) {
 	for file, want := range map[string]string{
 		"Name\nZo\xeb\n":                     "row 2 is not Unicode",
+		"\xc8\xec\xff,Email\nA,a@x.org\n":    "row 1 is not Unicode",
 		"Name\nBo Li\nbo li\n":               "rows 2 and 3 are both named",
 		"Name,ID\nA,1\nB,1\n":                `both have "1"`,
 		"Name,Name\nA,B\n":                   "two columns",

@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
+	"golang.org/x/text/transform"
+
+	"kuberow/internal/base/textfile"
 )
 
 // A sheet is a CSV file that is written back byte for byte, except for the cells that were set.
@@ -18,7 +20,7 @@ import (
 type sheet struct {
 	encoding  encoding.Encoding
 	legacy    bool // the cells are in an unknown code page, and are kept as bytes
-	bom       string
+	bom       []byte
 	separator string
 	rows      []row
 }
@@ -28,35 +30,25 @@ type row struct {
 	ending string
 }
 
-// codePages are tried for text that is not Unicode. Messages use the first.
-var codePages = []*charmap.Charmap{
-	charmap.Windows1252, charmap.Macintosh, charmap.CodePage850, charmap.Windows1250, charmap.Windows1251,
-	charmap.Windows1253, charmap.Windows1254, charmap.Windows1255, charmap.Windows1256, charmap.Windows1257,
-}
+const saveAsUTF8 = "save it as CSV UTF-8"
 
 // decode returns a sheet without rows, and the text to split.
 func decode(raw []byte) (sheet, string, error) {
-	s := sheet{encoding: encoding.Nop}
-	starts := func(prefix string) bool { return bytes.HasPrefix(raw, []byte(prefix)) }
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // it replaces what it cannot decode
+	text = bytes.TrimLeft(text, "\uFEFF")
+	s := sheet{legacy: !utf8.Valid(text)}
+	s.encoding, s.bom = textfile.EncodingOf(text, raw)
 	switch {
-	case starts("PK\x03\x04"), starts("\xd0\xcf\x11\xe0"):
+	case bytes.HasPrefix(raw, []byte("PK\x03\x04")), bytes.HasPrefix(raw, []byte("\xd0\xcf\x11\xe0")):
 		return s, "", errors.New("this is a workbook or zip file; export the gradebook as CSV")
 	case len(raw) < 2:
 		return s, "", errors.New("the file is empty")
-	case starts("\xff\xfe\x00\x00"):
-		s.encoding = utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
-	case starts("\x00\x00\xfe\xff"):
-		s.encoding = utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
-	case starts("\xff\xfe"), raw[1] == 0:
-		s.encoding = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
-	case starts("\xfe\xff"), raw[0] == 0:
-		s.encoding = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
+	case bytes.IndexByte(text, 0) >= 0:
+		return s, "", errors.New("the file has a NUL, as in UTF-16 without a byte order mark; " + saveAsUTF8)
+	case s.encoding == nil:
+		return s, "", errors.New("the file is damaged UTF-16; export it again, or " + saveAsUTF8)
 	}
-	decoded, err := s.encoding.NewDecoder().String(string(raw))
-	text := strings.TrimLeft(decoded, "\uFEFF")
-	s.bom = decoded[:len(decoded)-len(text)]
-	s.legacy = !utf8.ValidString(text)
-	return s, text, err
+	return s, string(text), nil
 }
 
 // split parses text. After an error, the sheet has the rows before it.
@@ -100,34 +92,22 @@ func cellLength(text, separator string) int {
 	return length
 }
 
-// readings returns the value of a cell, or if it is not Unicode, its value in each code page.
-func (r row) readings(column int) []string {
+// value returns the text of a cell, with U+FFFD for each byte that is not UTF-8.
+func (r row) value(column int) string {
 	if column < 0 || column >= len(r.cells) {
-		return []string{""}
+		return ""
 	}
 	text := strings.TrimSpace(r.cells[column])
 	if len(text) >= 2 && text[0] == '"' && text[len(text)-1] == '"' {
 		text = strings.TrimSpace(strings.ReplaceAll(text[1:len(text)-1], `""`, `"`))
 	}
-	if utf8.ValidString(text) {
-		return []string{text}
-	}
-	all := make([]string, len(codePages))
-	for i, page := range codePages {
-		all[i], _ = page.NewDecoder().String(text) // unassigned bytes become U+FFFD
-	}
-	return all
+	return string([]rune(text))
 }
-
-func (r row) value(column int) string { return r.readings(column)[0] }
 
 func (s *sheet) set(index, column int, value string) {
 	r := &s.rows[index]
 	for len(r.cells) <= column {
 		r.cells = append(r.cells, "")
-	}
-	if s.legacy {
-		value, _ = encoding.ReplaceUnsupported(codePages[0].NewEncoder()).String(value) // cannot fail
 	}
 	if strings.ContainsAny(value, s.separator+`"`) || strings.HasPrefix(r.cells[column], `"`) {
 		value = `"` + strings.ReplaceAll(value, `"`, `""`) + `"`
@@ -137,9 +117,10 @@ func (s *sheet) set(index, column int, value string) {
 
 // Bytes returns the file in its original encoding.
 func (s *sheet) Bytes() ([]byte, error) {
-	b := bytes.NewBufferString(s.bom)
+	var b bytes.Buffer
 	for _, r := range s.rows {
 		b.WriteString(strings.Join(r.cells, s.separator) + r.ending)
 	}
-	return s.encoding.NewEncoder().Bytes(b.Bytes())
+	encoded, err := s.encoding.NewEncoder().Bytes(b.Bytes())
+	return slices.Concat(s.bom, encoded), err
 }
