@@ -1,58 +1,87 @@
 package manifests
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
 	"io"
+	"unicode/utf8"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 
 	"kuberow/internal/base/lazyregexp"
-	"kuberow/internal/base/textfile"
 	"kuberow/internal/base/yamllimit"
 )
 
 // A document is one YAML or JSON value of a file. Each is judged alone, so that splitting a file changes nothing.
 type document struct {
-	text  []byte
-	value any
-	err   error
+	text        []byte
+	linesBefore int
+	value       any
+	err         error
 }
 
-// decodeText replaces invalid bytes, as kubectl does, so that a comment in a legacy encoding does no harm.
+// decodeText decodes a file as kubectl does. It replaces invalid bytes, unless the file has UTF-8's byte order mark.
 func decodeText(raw []byte) []byte {
-	if text, err := textfile.Decode("", raw); err == nil {
-		return text
-	}
-	return bytes.ToValidUTF8(raw, []byte("\uFFFD"))
+	text, _, _ := transform.Bytes(unicode.BOMOverride(unicode.UTF8.NewDecoder()), raw) // these decoders do not fail
+	return text
 }
 
-var separator = lazyregexp.New(`(?m)^---(\s|$)`)
+// withoutNULs makes the words of UTF-16 without a byte order mark visible, so that such a manifest is reported.
+func withoutNULs(text []byte) []byte { return bytes.ReplaceAll(text, []byte{0}, nil) }
 
-// documents omits the empty ones.
-func documents(text []byte) (all []document) {
-	if values, ok := jsonDocuments(text); ok {
-		return values
+var (
+	separator  = lazyregexp.New(`(?m)^---(\s|$)`)
+	restOfLine = lazyregexp.New(`^[ \t\r]*\n?`)
+	// separatorWithCR is one that kubectl misses or rejects, because a CR alone ends a line next to it.
+	separatorWithCR = lazyregexp.New(`(?m)\r---\s|^---\r[^\r\n]`)
+
+	errEncoding = errors.New("it has a NUL or invalid UTF-8; save it as UTF-8")
+)
+
+// documents splits a text as kubectl does, and omits the empty documents.
+func documents(text []byte) []document {
+	all, end, ok := jsonDocuments(text)
+	if ok {
+		return all
 	}
-	start := 0
-	lines := 0
-	for _, next := range append(separator().FindAllIndex(text, -1), []int{len(text)}) {
-		d := yamlDocument(text[start:next[0]], lines)
+	if len(all) == 1 && utilyaml.IsJSONBuffer(text) { // YAML may follow one JSON object
+		end += len(restOfLine().Find(text[end:]))
+	} else {
+		all = nil
+		end = 0
+	}
+	reader := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(text[end:])))
+	for lines := bytes.Count(text[:end], []byte("\n")); ; {
+		next, err := reader.Read()
+		if errors.Is(err, io.EOF) {
+			return all
+		}
+		if err != nil { // an invalid separator, after which kubectl reads nothing
+			parts := bytes.SplitN(text, []byte("\n"), lines+1)
+			return append(all, document{text: parts[len(parts)-1], err: err})
+		}
+		d := yamlDocument(next, lines)
 		if d.value != nil || d.err != nil {
 			all = append(all, d)
 		}
-		start = next[0]
-		lines += bytes.Count(d.text, []byte("\n"))
+		lines += bytes.Count(next, []byte("\n")) + 1 // the reader drops the separator
 	}
-	return all
 }
 
 func yamlDocument(text []byte, linesBefore int) document {
-	d := document{text: text}
+	d := document{text: text, linesBefore: linesBefore}
 	encoded, err := yamllimit.ToJSON(text)
 	if err == nil {
 		d.err = utiljson.Unmarshal(encoded, &d.value)
+		return d
+	}
+	if !utf8.Valid(text) || bytes.IndexByte(text, 0) >= 0 {
+		d.err = errEncoding
 		return d
 	}
 	// Parse again in its place, so that the error counts lines from the start of the file.
@@ -62,15 +91,21 @@ func yamlDocument(text []byte, linesBefore int) document {
 	return d
 }
 
-// jsonDocuments reads a series of JSON values, which is not valid YAML.
-func jsonDocuments(text []byte) (all []document, ok bool) {
+// jsonDocuments reads a series of JSON values, which is not valid YAML. They end at an offset, and ok means that
+// nothing follows.
+func jsonDocuments(text []byte) (all []document, end int, ok bool) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
+	var start, lines int
 	for {
 		var raw json.RawMessage
 		if err := decoder.Decode(&raw); err != nil {
-			return all, errors.Is(err, io.EOF)
+			return all, end, errors.Is(err, io.EOF)
 		}
-		d := document{text: raw}
+		previous := start
+		end = int(decoder.InputOffset())
+		start = end - len(raw)
+		lines += bytes.Count(text[previous:start], []byte("\n"))
+		d := document{text: raw, linesBefore: lines}
 		d.err = utiljson.Unmarshal(raw, &d.value)
 		all = append(all, d)
 	}

@@ -172,9 +172,6 @@ func (m *memoryFiles) ReadFile(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", name, fs.ErrNotExist)
 	}
 	m.read = append(m.read, m.key(name))
-	if hasExtension(name, dataExtensions) {
-		return decodeText(content), nil
-	}
 	return content, nil
 }
 

@@ -88,11 +88,8 @@ func (o Object) isWrittenIn(root *yamlv3.Node, isKustomized bool) bool {
 
 // yamlObjects returns the documents of a file and the items of its lists, with lines that count from the file's start.
 func yamlObjects(text []byte) (roots []*yamlv3.Node) {
-	offset := 0
 	for _, d := range documents(text) {
-		start := offset + bytes.Index(text[offset:], d.text)
-		offset = start + len(d.text)
-		padding := bytes.Repeat([]byte("\n"), bytes.Count(text[:start], []byte("\n")))
+		padding := bytes.Repeat([]byte("\n"), d.linesBefore)
 		var parsed yamlv3.Node
 		if d.err != nil || yamlv3.Unmarshal(append(padding, d.text...), &parsed) != nil || parsed.Content == nil {
 			continue

@@ -132,6 +132,7 @@ func (s *Set) exclusion(name string) string {
 }
 
 func resemblesManifest(text []byte) bool {
+	text = withoutNULs(text)
 	return metadataField().Match(text) && kindField().Match(text)
 }
 
@@ -152,7 +153,7 @@ func (s *Set) addFile(name string) {
 		}
 		return
 	}
-	hasVersion := bytes.Contains(text, []byte("apiVersion"))
+	hasVersion := bytes.Contains(withoutNULs(text), []byte("apiVersion"))
 	chart := s.enclosing(name, "Chart.yaml")
 	switch {
 	case chart != "" && strings.HasPrefix(name, path.Join(path.Dir(chart), "templates")+"/"):
@@ -182,6 +183,9 @@ func (s *Set) addTemplate(name, chart string, text []byte) {
 
 // addDocuments returns the documents that are not meant as objects.
 func (s *Set) addDocuments(name string, text []byte, isData bool) (rest []byte) {
+	if separatorWithCR().Match(text) {
+		s.report(Skipped, name, "kubectl cannot split documents whose lines end in CR alone; save it with LF or CRLF")
+	}
 	var objects []Object
 	for _, d := range documents(text) {
 		switch {

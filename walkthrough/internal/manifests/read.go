@@ -102,8 +102,7 @@ func (r *reader) walk(ctx context.Context, from, tempDir string, alone bool) err
 func (r *reader) add(name string, f archive.File) error {
 	r.count++
 	limit := maxFileBytes
-	isUTF16 := f.Has(0, "\xff\xfe") || f.Has(0, "\xfe\xff")
-	if bytes.IndexByte(f.Head(), 0) >= 0 && !isUTF16 && !hasExtension(name, dataExtensions) {
+	if bytes.IndexByte(decodeText(f.Head()), 0) >= 0 && !hasExtension(name, dataExtensions) {
 		limit = maxBinaryBytes
 	}
 	content, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
