@@ -15,11 +15,11 @@ RELEASED = dc085d83
 # make lint checks the files that were added after this commit.
 LINT_BASELINE = f4636c9
 
-include internal/tools/build.mk  # bin/kuberow, releases, the image and the site
-include golden/programs.mk       # kubectl and the other programs that tests run
-include golden/suites.mk         # what the short and long suites contain, and all other suites
-include golden/benchmarks.mk
-include internal/tools/checks.mk # vet, lint and the selection of tests for make check
+include hack/build.mk      # bin/kuberow, releases, the image and the site
+include test/programs.mk   # kubectl and the other programs that tests run
+include test/suites.mk     # what the short and long suites contain, and all other suites
+include test/benchmarks.mk
+include hack/checks.mk     # vet, lint and the selection of tests for make check
 
 build: bin/kuberow ## Build bin/kuberow, one static binary
 
@@ -53,7 +53,7 @@ ifeq ($(PART),)
 	$(LONG_TEST) -skip $(NOT_LONG) $(LONG)
 	$(LONG_TEST) $(PART_slow)
 else
-	$(LONG_TEST) $(or $(PART_$(PART)),$(error golden/suites.mk has no part named $(PART)))
+	$(LONG_TEST) $(or $(PART_$(PART)),$(error test/suites.mk has no part named $(PART)))
 endif
 
 test-all: test-tools test test-long clients answers storage-tests ## Run test, test-long, clients, answers and storage-tests; omits these targets: OMITTED
@@ -67,8 +67,8 @@ generate: ## Update generated files
 	go generate ./...
 	go test -vet=off ./controllers/kubelet/simulated/internal/images -run TestPortsAreCurrent -update
 	go test -vet=off ./tables -run TestSchemaReference -update
-	go test -vet=off ./internal/cli -run 'Test(Reference|ModesPage)IsCurrent' -update
-	go test -vet=off ./internal/podsupport -run TestPageIsCurrent -update
+	go test -vet=off ./cli -run 'Test(Reference|ModesPage)IsCurrent' -update
+	go test -vet=off ./controllers/podsupport -run TestPageIsCurrent -update
 
 clean: ## Remove bin, the built agents and the terminal
 	rm -rf bin docker/internal/agent/embedded/bin/*.gz $(WEB)/xterm/*

@@ -45,7 +45,7 @@ step_compat() { on_engine compat; }
 
 step_test() { on_engine test; }
 
-# golden/suites.mk divides make test-long.
+# test/suites.mk divides make test-long.
 step_units() { on_engine test-long PART=units; }
 step_scripts() { on_engine test-long PART=scripts; }
 step_server() { on_engine test-long PART=server; }
@@ -80,7 +80,7 @@ step_race() {
   local raft='ThreeMembers|LossOfALeader|FarBehind|GrowsAndShrinks|ManyCallers|StopAnswers'
   local server='ClustersStartWhileOthersStop|RulesDelayAndDropWatches'
   large_heap isolate make race RACED="./raftlog/peer ./api/etcd ./controllers/internal/reconcile ./controllers/kubelet"
-  large_heap isolate make race RACED="./raftlog ./internal/server" FOCUS="$raft|$server"
+  large_heap isolate make race RACED="./raftlog ./server" FOCUS="$raft|$server"
 }
 
 # Fuzzing is bounded by count, because Go fails a timed run that overruns on a busy machine.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // catalog describes the server's resources to the fault rules, which are in a lower layer.

@@ -22,8 +22,8 @@ import (
 	"kuberow/api/admission"
 	"kuberow/api/kinds"
 	"kuberow/api/rest"
+	"kuberow/api/traffic"
 	"kuberow/api/wire"
-	"kuberow/internal/traffic"
 )
 
 // The chain: what every request passes before a handler sees it. Each link

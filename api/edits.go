@@ -22,8 +22,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"kuberow/api/encryption"
 	"kuberow/internal/base/fielddiff"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

@@ -105,7 +105,7 @@ func TestTimeGrowsWithTheObject(t *testing.T) {
 		t.Skip("make test-all runs this")
 	}
 	s := fuzzServer(t)
-	files, err := filepath.Glob("../golden/reference/objects/*.yaml")
+	files, err := filepath.Glob("../test/reference/objects/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no objects: ", err)
 	}

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // impersonateAndRecord calls Config.Impersonate, and records the permissions that the impersonator needed.

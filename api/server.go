@@ -25,8 +25,8 @@ import (
 	"kuberow/api/admission"
 	"kuberow/api/kinds"
 	"kuberow/api/rest"
+	"kuberow/api/traffic"
 	"kuberow/api/wire"
-	"kuberow/internal/traffic"
 	"kuberow/sqlstore"
 )
 

@@ -22,7 +22,7 @@ import (
 	"kuberow/controllers/internal/service"
 	"kuberow/controllers/internal/statefulset"
 	"kuberow/controllers/internal/volume"
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 )
 
 // Options are what controllers can be told.

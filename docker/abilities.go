@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/controllers/podsupport"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/podsupport"
 )
 
 // abilities combines what the engine and the agent have reported, and announces each change once.

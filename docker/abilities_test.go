@@ -19,8 +19,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/podsupport"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/podsupport"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/dockerhost"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
+	"kuberow/docker/dockerhost"
 )
 
 // StartContainer writes the files that the container will see, creates it in

@@ -16,7 +16,7 @@ import (
 
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // dialTimeout bounds a connection that does not go through the agent.

@@ -13,7 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/base/hostpath"
+	"kuberow/internal/model/podspec"
 )
 
 // hostMount is where a container that never runs mounts the host path under examination. Only the engine knows what
@@ -22,7 +22,7 @@ const hostMount = "/host"
 
 // CheckHostPath checks the type of a path on the engine's host, and creates the path if the type asks for that.
 func (r *Runtime) CheckHostPath(ctx context.Context, name string, kind corev1.HostPathType) error {
-	want, checked := hostpath.Types[kind]
+	want, checked := podspec.HostPathTypes[kind]
 	if !checked {
 		return nil
 	}

@@ -17,9 +17,9 @@ import (
 	"github.com/docker/go-connections/nat"
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/dockerhost"
 )
 
 // Real nodes each have their own host ports, but virtual nodes share the engine's unless they are separate. So the

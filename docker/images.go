@@ -18,8 +18,8 @@ import (
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/dockerhost"
 )
 
 // pauseImage is generated, so that the cluster itself pulls nothing.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // The kernel's CPU accounting, in the kubelet's figures.

@@ -9,8 +9,8 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/dockerhost"
 )
 
 // This file copies the log of one container to its node. When the engine follows a log and falls behind, it skips

@@ -13,7 +13,7 @@ import (
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 )
 
 // Logs writes a container's log. The engine keeps times to the nanosecond and

@@ -18,7 +18,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/base/hostpath"
+	"kuberow/internal/model/podspec"
 )
 
 // The disk of a separate node is a Docker volume, and a hostPath is a path in it. The volume counts as persistent, so
@@ -122,7 +122,7 @@ func (r *Runtime) openDisk(ctx context.Context, node string) (*agent.Files, erro
 
 // CheckHostPathOnNode is CheckHostPath for the pods of one node.
 func (r *Runtime) CheckHostPathOnNode(ctx context.Context, node, name string, kind corev1.HostPathType) error {
-	want, checked := hostpath.Types[kind]
+	want, checked := podspec.HostPathTypes[kind]
 	if !checked || !r.isOnDisk(name) {
 		return r.CheckHostPath(ctx, name, kind)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/docker/docker/client"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"kuberow/internal/dockerhost"
+	"kuberow/docker/dockerhost"
 )
 
 // The engine keeps containers' logs in its own format and place. While a pod mounts the log directories of a separate

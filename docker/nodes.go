@@ -18,9 +18,9 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"kuberow/controllers"
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/dockerhost"
 )
 
 // With --separate-nodes, each node is a pause container on the pod network. It holds the node's network namespace,

@@ -15,9 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 
-	"kuberow/internal/dockerhost"
-	"kuberow/internal/kubelets/endpoints"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
+	"kuberow/docker/dockerhost"
+	"kuberow/docker/kubeletapi"
 )
 
 // A virtual node has no cgroup. Its usage is that of its pods, plus an equal share of the agent, which stands for the
@@ -47,8 +47,8 @@ func (c *cpuCounter) update(running map[string]uint64) uint64 {
 	return total
 }
 
-// NodeStats implements endpoints.Runtime.
-func (r *Runtime) NodeStats(ctx context.Context, node string, rates bool) (stats endpoints.NodeStats, err error) {
+// NodeStats implements kubeletapi.Runtime.
+func (r *Runtime) NodeStats(ctx context.Context, node string, rates bool) (stats kubeletapi.NodeStats, err error) {
 	if gap, lacking := r.MissingAbilities().Find(podsupport.Metrics); lacking {
 		return stats, errors.New(gap.Advice())
 	}
@@ -64,7 +64,7 @@ func (r *Runtime) NodeStats(ctx context.Context, node string, rates bool) (stats
 		return c.Labels[labelNode] != node && c.Labels[labelRole] != dockerhost.RoleAgent
 	})
 	r.readings.expire(time.Now())
-	measured := make([]endpoints.ContainerStats, len(running))
+	measured := make([]kubeletapi.ContainerStats, len(running))
 	errs := make([]error, len(running))
 	workqueue.ParallelizeUntil(ctx, parallelStats, len(running), func(i int) {
 		measured[i], errs[i] = r.containerStats(ctx, running[i], rates)
@@ -100,8 +100,8 @@ func (r *Runtime) NodeStats(ctx context.Context, node string, rates bool) (stats
 
 func (r *Runtime) containerStats(
 	ctx context.Context, c container.Summary, rates bool,
-) (endpoints.ContainerStats, error) {
-	out := endpoints.ContainerStats{
+) (kubeletapi.ContainerStats, error) {
+	out := kubeletapi.ContainerStats{
 		ID: c.ID, Image: c.Image, Created: time.Unix(c.Created, 0), Node: c.Labels[labelNode],
 		Namespace: c.Labels[labelNamespace], Pod: c.Labels[labelPod], PodUID: types.UID(c.Labels[labelPodUID]),
 		Name: c.Labels[labelContainer],
@@ -129,12 +129,12 @@ func (r *Runtime) containerStats(
 	}
 	cpu := stats.CPUStats
 	out.Time = stats.Read
-	out.CPU = endpoints.CPU{
+	out.CPU = kubeletapi.CPU{
 		Total: cpu.CPUUsage.TotalUsage, User: cpu.CPUUsage.UsageInUsermode, System: cpu.CPUUsage.UsageInKernelmode,
 		Periods: cpu.ThrottlingData.Periods, ThrottledPeriods: cpu.ThrottlingData.ThrottledPeriods,
 		Throttled: cpu.ThrottlingData.ThrottledTime, NanoCores: out.CPU.NanoCores,
 	}
-	out.Memory = endpoints.Memory{
+	out.Memory = kubeletapi.Memory{
 		Usage: stats.MemoryStats.Usage, WorkingSet: workingSet(stats.MemoryStats),
 		RSS:   firstStat(stats.MemoryStats, "total_rss", "anon"),
 		Cache: firstStat(stats.MemoryStats, "total_cache", "file"),
@@ -155,13 +155,13 @@ func firstStat(m container.MemoryStats, names ...string) *uint64 {
 	return nil
 }
 
-func interfaces(networks map[string]container.NetworkStats) (all []endpoints.Interface) {
+func interfaces(networks map[string]container.NetworkStats) (all []kubeletapi.Interface) {
 	for _, name := range slices.Sorted(maps.Keys(networks)) {
 		n := networks[name]
-		all = append(all, endpoints.Interface{
+		all = append(all, kubeletapi.Interface{
 			Name:     name,
-			Receive:  endpoints.Traffic{Bytes: n.RxBytes, Packets: n.RxPackets, Errors: n.RxErrors, Dropped: n.RxDropped},
-			Transmit: endpoints.Traffic{Bytes: n.TxBytes, Packets: n.TxPackets, Errors: n.TxErrors, Dropped: n.TxDropped},
+			Receive:  kubeletapi.Traffic{Bytes: n.RxBytes, Packets: n.RxPackets, Errors: n.RxErrors, Dropped: n.RxDropped},
+			Transmit: kubeletapi.Traffic{Bytes: n.TxBytes, Packets: n.TxPackets, Errors: n.TxErrors, Dropped: n.TxDropped},
 		})
 	}
 	return all

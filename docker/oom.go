@@ -7,7 +7,7 @@ import (
 	"github.com/docker/docker/api/types/events"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/dockerhost"
+	"kuberow/docker/dockerhost"
 )
 
 // On cgroup v2, a kubelet sets memory.oom.group, so that the kernel kills a whole container along with the process that

@@ -11,7 +11,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 	"github.com/docker/docker/errdefs"
 
-	"kuberow/internal/dockerhost"
+	"kuberow/docker/dockerhost"
 )
 
 // Persistent volumes are Docker volumes without a pod: they stay when pods go, until their PersistentVolume is deleted. As

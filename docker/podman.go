@@ -9,7 +9,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/base/capability"
+	"kuberow/internal/model/capability"
 )
 
 // utsMode gives a container its pod's hostname. Docker passes that on with the network, and rejects this mode.

@@ -13,12 +13,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"kuberow/controllers/podsupport"
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/dockerhost"
-	"kuberow/internal/network/netmodel"
-	"kuberow/internal/network/netmodel/build"
-	"kuberow/internal/podsupport"
+	"kuberow/internal/model/netmodel"
+	"kuberow/internal/model/netmodel/build"
 )
 
 var (

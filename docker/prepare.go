@@ -12,9 +12,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/podsupport"
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/podsupport"
 )
 
 // Everything that a container mounts is written before the container is created.

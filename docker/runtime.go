@@ -18,9 +18,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/dockerhost"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // LabelCluster marks everything that a cluster owns in the engine with its ID.

@@ -20,8 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/uuid"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/dockertest"
-	"kuberow/internal/dockerhost"
 )
 
 const testImage = "kuberow.test/busybox:1"

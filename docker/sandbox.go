@@ -18,7 +18,7 @@ import (
 	"k8s.io/component-helpers/node/util/sysctl"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/dockerhost"
+	"kuberow/docker/dockerhost"
 )
 
 // RunSandbox makes the pod's volumes and its sandbox container, and starts it.

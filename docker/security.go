@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // applySecurity maps the security contexts. The kubelet has already refused what the engine cannot enforce.

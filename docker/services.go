@@ -9,10 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers"
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agentlink"
-	"kuberow/internal/dockerhost"
-	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/model/netmodel/build"
 )
 
 // agentInterval is how often the connection to the agent is checked, and a failed update is retried.

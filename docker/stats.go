@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // The engine reports cumulative CPU time, so a rate needs two readings. Nothing is read in the background: the first

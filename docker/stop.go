@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/dockerhost"
+	"kuberow/docker/dockerhost"
 )
 
 // The kubelet stops the pods that it knows. A container may outlive its pod's spec, or the whole database, so it also

@@ -14,7 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/dockerhost"
+	"kuberow/docker/dockerhost"
 )
 
 const awaitTrap = "until test -e /tmp/trapped; do sleep 0.1; done"

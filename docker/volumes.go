@@ -13,8 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/internal/dockerhost"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
+	"kuberow/docker/dockerhost"
 )
 
 // Where the sandbox mounts the pod's volumes, and kuberow's own volume, which holds /etc/hosts, /etc/resolv.conf and

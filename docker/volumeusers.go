@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/dockerhost"
+	"kuberow/docker/dockerhost"
 )
 
 // VolumeUsers returns the pod of each running container that mounts all or part of m.Persistent or m.HostPath.

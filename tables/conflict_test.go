@@ -195,7 +195,7 @@ func (s *store) outcomeOf(t *testing.T, setup, statement string) string {
 
 func TestReleasedDatabasesGetCurrentTriggers(t *testing.T) {
 	want := openWithTriggers(t, filepath.Join(t.TempDir(), "cluster.db")).triggerTexts(t)
-	for _, pattern := range []string{"../sqlstore/testdata/version?.db.gz", "../golden/testdata/*/cluster.db.gz"} {
+	for _, pattern := range []string{"../sqlstore/testdata/version?.db.gz", "../test/testdata/*/cluster.db.gz"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s matches %q: %v", pattern, files, err)

@@ -138,7 +138,7 @@ func (s *store) selectAll(t *testing.T, view string) (columns []string, all [][]
 }
 
 // stock runs a query in other people's SQLite: the machine's sqlite3, and 3.37.2 where SQLITE_337 names
-// golden/sqlite337. They must agree. nil when there is none.
+// hack/programs/sqlite337. They must agree. nil when there is none.
 func (s *store) stock(t *testing.T, query string) (rows [][]string) {
 	t.Helper()
 	machines, _ := exec.LookPath("sqlite3")

@@ -3,7 +3,7 @@
 -- view: hot_loops
 --
 -- Each request begins a window of 20 seconds, and the row describes the fullest one. The two numbers are those of
--- internal/traffic/hotloop.go.
+-- api/traffic/hotloop.go.
 
 CREATE VIEW hot_loops AS
 SELECT

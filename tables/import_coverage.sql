@@ -1,4 +1,4 @@
--- Views of what an imported cluster does not know. Package internal/coverage defines the keys that they read.
+-- Views of what an imported cluster does not know. Package internal/model/importgaps defines the keys that they read.
 --
 -- view: import_coverage
 

@@ -1,4 +1,4 @@
--- The views behind kuberow diagnose. internal/diagnose/writing-rules.md explains how to add a rule.
+-- The views behind kuberow diagnose. walkthrough/inspect/diagnose/writing-rules.md explains how to add a rule.
 --
 -- view: object_problems
 --
@@ -9,7 +9,7 @@
 --   applies to   the objects that can fail its rules: resources, API groups, unhealthy_pods, probed_pods,
 --                which have a liveness probe, or log_readers, which name a path in /var/log
 --   needs        a resource without which it finds nothing
---   culprits     the resources of internal/diagnose/culprits.go that can be its keys or suspects, or none
+--   culprits     the resources of walkthrough/inspect/diagnose/culprits.go that can be its keys or suspects, or none
 
 -- problem_columns: no rows, but the columns of every rule. Each view of rules begins with it.
 CREATE VIEW problem_columns AS

@@ -13,7 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// relationViews returns the views that build on all_objects. golden/internal/relations has their property tests.
+// relationViews returns the views that build on all_objects. test/relations has their property tests.
 func relationViews() (names []string) {
 	files := []string{
 		"all_objects", "all_containers", "node_allocation", "service_backends", "rbac_permissions",

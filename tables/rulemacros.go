@@ -3,7 +3,7 @@ package tables
 import (
 	"fmt"
 
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // ruleMacros serve the rules of object_problems. They are expanded like the other macros.

@@ -4,7 +4,7 @@
 -- view: why_deleted
 --
 -- As in why, the work is inside json_each, so that it runs only for the selected keys. kuberow why must also read files
--- that lack this view, so walkthrough/ripple/deletion.go has the same rules, and a test compares the two.
+-- that lack this view, so walkthrough/inspect/ripple/deletion.go has the same rules, and a test compares the two.
 
 CREATE VIEW why_deleted AS
 SELECT

@@ -18,7 +18,7 @@ jobs:
         include:
           - {name: verify, steps: build static release}
           - {name: test, steps: test units server slow walkthrough pods}
-          - {name: golden, steps: compat scripts manual teaching-a teaching-m}
+          - {name: end-to-end, steps: compat scripts manual teaching-a teaching-m}
           - {name: clients, steps: clients answers}
           - {name: engines, steps: engines}
           - {name: conformance, steps: conformance}
@@ -35,7 +35,7 @@ jobs:
       # Debian unstable keeps no old packages, so this cache pins the engines. The long suites download the newest.
       # They are in an archive because the runner's user cannot restore the files' owners.
       - id: engines
-        if: contains(fromJSON('["test", "golden", "engines", "conformance"]'), matrix.name)
+        if: contains(fromJSON('["test", "end-to-end", "engines", "conformance"]'), matrix.name)
         uses: actions/cache/restore@v5
         with:
           path: ~/engines.tar
@@ -96,7 +96,7 @@ jobs:
           go-version: 1.26.x
           check-latest: true
       - run: go run ./internal/tools/build
-      - run: go test -v -count=1 ./golden/internal/smoke ./internal/base/errno ./internal/base/program
+      - run: go test -v -count=1 ./test/smoke ./internal/base/errno ./internal/base/program
         env:
           KUBEROW: ${{ github.workspace }}/${{ matrix.binary }}
 

@@ -30,7 +30,7 @@ jobs:
         run: |
           export KUBEROW="$PWD/bin/release/kuberow-linux-amd64"
           "$KUBEROW" --version | grep -F "(build $GITHUB_REF_NAME,"
-          go test -count=1 ./golden/internal/smoke
+          go test -count=1 ./test/smoke
       - name: Publish the archives and checksums
         run: |
           case $GITHUB_REF_NAME in *-*) prerelease=true ;; *) prerelease=false ;; esac

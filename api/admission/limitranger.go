@@ -17,7 +17,7 @@ import (
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 
 	"kuberow/api/wire"
-	"kuberow/internal/base/podresources"
+	"kuberow/internal/model/podspec"
 )
 
 const limitRangerAnnotation = "kubernetes.io/limit-ranger"
@@ -137,8 +137,8 @@ func limitPod(pod *corev1.Pod, r *corev1.LimitRange) error {
 				errs = append(errs, withinLimits(item, c.Resources.Requests, c.Resources.Limits)...)
 			}
 		case corev1.LimitTypePod:
-			o := podresources.Options{ExcludeOverhead: true}
-			errs = append(errs, withinLimits(item, podresources.Requests(pod, o), podresources.Limits(pod, o))...)
+			o := podspec.ResourceOptions{ExcludeOverhead: true}
+			errs = append(errs, withinLimits(item, podspec.Requests(pod, o), podspec.Limits(pod, o))...)
 		}
 	}
 	return utilerrors.NewAggregate(errs)

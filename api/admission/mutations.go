@@ -12,8 +12,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/traffic"
 	"kuberow/internal/base/fielddiff"
-	"kuberow/internal/traffic"
 )
 
 type responseHeaderKey struct{}

@@ -10,7 +10,7 @@ import (
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/component-helpers/nodedeclaredfeatures"
 
-	"kuberow/internal/version"
+	"kuberow/internal/base/version"
 )
 
 // featuresOf is the version of Kubernetes whose nodes are asked for features.

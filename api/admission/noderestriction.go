@@ -21,7 +21,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"kuberow/api/auth"
 	"kuberow/api/kinds/certificates"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 func nodeRestriction() Plugin {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 func ownerReferencesPermissionEnforcement(registry *kinds.Registry) Plugin {

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"kuberow/internal/base/podresources"
+	"kuberow/internal/model/podspec"
 )
 
 func podResize() Plugin {
@@ -49,7 +49,7 @@ func nodeFits(a *Attributes, pod *corev1.Pod, node *corev1.Node) error {
 	if os, there := node.Labels[corev1.LabelOSStable]; there && os != "linux" {
 		return unresized(a, "UnsupportedPlatform", fmt.Sprintf("pod resize is only supported on linux nodes, node %q is %q", node.Name, os))
 	}
-	requests := podresources.Requests(pod, podresources.Options{})
+	requests := podspec.Requests(pod, podspec.ResourceOptions{})
 	var lacks []string
 	if cpu, has := requests.Cpu(), node.Status.Allocatable.Cpu(); cpu.Cmp(*has) > 0 {
 		lacks = append(lacks, fmt.Sprintf("cpu, requested: %d, allocatable: %d", cpu.MilliValue(), has.MilliValue()))

@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"kuberow/api/admission/dynamic"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 func TestLimitsOfSettings(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"k8s.io/kube-aggregator/pkg/apis/apiregistration/v1/helper"
 
 	"kuberow/api/discovery"
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 	"kuberow/sqlstore"
 )
 

@@ -13,11 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/encryption"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/rest"
 	"kuberow/api/wire"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

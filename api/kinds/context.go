@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/authentication/user"
-	"kuberow/internal/encryption"
+	"kuberow/api/encryption"
 	"kuberow/sqlstore"
 )
 

@@ -16,7 +16,7 @@ import (
 	"kuberow/api/admission"
 	"kuberow/api/kinds"
 	"kuberow/api/rest/internal/fields"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // The two stages of admission, and what a write looks like to those who decide there. The built-in plugins get the working version.

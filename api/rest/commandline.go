@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/utils/lru"
 
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // What a command line writes belongs together. kubectl names itself in two headers of every request

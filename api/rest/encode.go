@@ -12,10 +12,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/encryption"
 	"kuberow/api/kinds"
 	"kuberow/api/rest/internal/render"
 	"kuberow/api/wire"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"kuberow/api/encryption"
 	"kuberow/api/kinds"
 	"kuberow/api/wire"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

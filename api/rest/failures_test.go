@@ -12,11 +12,11 @@ import (
 	"kuberow/api"
 	"kuberow/api/admission"
 	"kuberow/api/apitest"
+	"kuberow/api/encryption"
+	"kuberow/api/encryption/upstreamtest"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/core"
 	"kuberow/api/rest"
-	"kuberow/internal/encryption"
-	"kuberow/internal/encryption/upstreamtest"
 	"kuberow/sqlstore"
 )
 

@@ -15,7 +15,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/rest/internal/fields"
 	"kuberow/api/rest/internal/render"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // op is one request on its way through the stages. The embedded Context is

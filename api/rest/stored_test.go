@@ -7,10 +7,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/api/encryption/upstreamtest"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/core"
 	"kuberow/api/rest"
-	"kuberow/internal/encryption/upstreamtest"
 	"kuberow/sqlstore"
 )
 

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/encryption"
 	"kuberow/api/kinds"
 	"kuberow/api/wire"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

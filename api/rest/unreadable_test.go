@@ -17,11 +17,11 @@ import (
 	"kuberow/api"
 	"kuberow/api/admission"
 	"kuberow/api/apitest"
+	"kuberow/api/encryption"
+	"kuberow/api/encryption/upstreamtest"
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/rest"
 	"kuberow/api/wire"
-	"kuberow/internal/encryption"
-	"kuberow/internal/encryption/upstreamtest"
 	"kuberow/sqlstore"
 )
 

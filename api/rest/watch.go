@@ -14,8 +14,8 @@ import (
 
 	"kuberow/api/rest/internal/causes"
 	"kuberow/api/rest/internal/render"
+	"kuberow/api/traffic"
 	"kuberow/api/wire"
-	"kuberow/internal/traffic"
 	"kuberow/sqlstore"
 )
 

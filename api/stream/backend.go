@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/util/proxy"
 
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 )
 
 // The way of the API server itself to what runs behind a Service: webhooks. A real one dials the

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // Kubelet's own figures: how long an idle stream stays open, and how long a

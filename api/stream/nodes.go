@@ -11,7 +11,7 @@ import (
 )
 
 // Nodes is what the API server needs of the nodes: a real one asks the
-// kubelet over HTTPS for it, here internal/server connects the kubelet directly.
+// kubelet over HTTPS for it, here package server connects the kubelet directly.
 type Nodes interface {
 	Logs(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOptions, w io.Writer) error
 	Exec(ctx context.Context, pod *corev1.Pod, container string, command []string, s Streams) error

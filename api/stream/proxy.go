@@ -22,7 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/proxy"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 )
 
 // proxy serves pods/proxy and services/proxy: the rest of the path is asked of

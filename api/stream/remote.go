@@ -19,7 +19,7 @@ import (
 	"k8s.io/cri-streaming/pkg/streaming/remotecommand"
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 
-	"kuberow/internal/kubelets"
+	"kuberow/api/kubeletclient"
 )
 
 // Streams to a real kubelet are proxied, as in kube-apiserver. The container runtime at the far end speaks SPDY and
@@ -53,7 +53,7 @@ func (h *Handler) remote(ctx context.Context, node string) (*remoteNode, error) 
 
 // Error implements proxy.ErrorResponder.
 func (n *remoteNode) Error(w http.ResponseWriter, r *http.Request, err error) {
-	n.fail(w, r, kubelets.Unreachable(n.name, err))
+	n.fail(w, r, kubeletclient.Unreachable(n.name, err))
 }
 
 // proxy returns a handler for one request. If upgrade is false, it also accepts plain requests and rewrites links.
@@ -110,7 +110,7 @@ func (h *Handler) nodeProxy(
 	// A node chooses its address and its kubelet's port, so it must not be able to name this machine's own ports.
 	ips, err := net.DefaultResolver.LookupIP(r.Context(), "ip", n.location.Hostname())
 	if err != nil {
-		return kubelets.Unreachable(name, err)
+		return kubeletclient.Unreachable(name, err)
 	}
 	if slices.ContainsFunc(ips, func(ip net.IP) bool { return !ip.IsGlobalUnicast() }) {
 		return apierrors.NewBadRequest(fmt.Sprintf("address not allowed: %s", n.location.Hostname()))

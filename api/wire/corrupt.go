@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/encryption"
 	"kuberow/api/kinds"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
-	"kuberow/internal/base/podresources"
+	"kuberow/internal/model/podspec"
 )
 
 // A node's own word on a pod that was put on it past the scheduler (its
@@ -153,7 +153,7 @@ func podAmounts(requests corev1.ResourceList) amounts {
 }
 
 func wantedBy(p *corev1.Pod) amounts {
-	return podAmounts(podresources.Requests(p, podresources.Options{}))
+	return podAmounts(podspec.Requests(p, podspec.ResourceOptions{}))
 }
 
 // heldBy does not count a pending resize, or two deferred pods would block each other.

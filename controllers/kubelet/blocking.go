@@ -13,7 +13,7 @@ import (
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/volume"
-	"kuberow/internal/base/hostpath"
+	"kuberow/internal/model/podspec"
 )
 
 // blocking is the driver of a container engine. Its larger parts are in engine.go, probing.go and hooks.go.
@@ -127,7 +127,7 @@ func (k blocking) checkHostPath(ctx context.Context, node string, s *corev1.Host
 		return host.CheckHostPath(ctx, s.Path, *s.Type)
 	}
 	mode, err := statOrCreate(s.Path, *s.Type)
-	want := hostpath.Types[*s.Type]
+	want := podspec.HostPathTypes[*s.Type]
 	if errors.Is(err, fs.ErrNotExist) || err == nil && mode.Type() != want.Mode {
 		err = want.Mismatch(s.Path)
 	}

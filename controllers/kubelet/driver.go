@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // errInProgress means that a hook or a stop has not finished. The driver has arranged a sync that repeats the call.

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // The kubelet enforces the table in podsupport at the three points where upstream's refuses a pod: admission, the

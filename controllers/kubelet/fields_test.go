@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // limitedRuntime is an engine that lacks some abilities.

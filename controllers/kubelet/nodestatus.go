@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/internal/version"
+	"kuberow/internal/base/version"
 )
 
 // What a node says of itself. The Node objects and their leases are the node

@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 func TestOnlyChangedFilesAreWritten(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"kuberow/internal/encryption"
+	"kuberow/api/encryption"
 )
 
 const keyFile = `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [

@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/base/podresources"
+	"kuberow/internal/model/podspec"
 )
 
 // In-place resize. A container's resources pass through three states:
@@ -191,7 +191,7 @@ func (k *Kubelet) nodeOf(ctx context.Context, pod *corev1.Pod) (*corev1.Node, er
 }
 
 func requested(pod *corev1.Pod, name corev1.ResourceName) int64 {
-	return amount(name, podresources.Requests(pod, podresources.Options{})[name])
+	return amount(name, podspec.Requests(pod, podspec.ResourceOptions{})[name])
 }
 
 // applyResize updates the outdated containers in place. Those that need a restart are left to the plan.

@@ -21,7 +21,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/internal/base/yamllimit"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // A static pod comes from a manifest on its node, and its UID is a hash of that file. It runs without the API, and

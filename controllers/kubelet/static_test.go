@@ -15,7 +15,7 @@ import (
 	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet/internal/simapi"
 	"kuberow/controllers/kubelet/simulated"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 var coreKinds = must(kinds.NewRegistry(core.Resources()...))

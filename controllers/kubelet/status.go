@@ -7,8 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/internal/base/podresources"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
+	"kuberow/internal/model/podspec"
 )
 
 // The status of a pod: a pure function of the pod, what its worker reports, and
@@ -75,7 +75,7 @@ func makeStatus(in statusInput) corev1.PodStatus {
 	if in.stopped {
 		endWaitingContainers(old, &s)
 	}
-	s.AllocatedResources = podresources.Requests(pod, podresources.Options{})
+	s.AllocatedResources = podspec.Requests(pod, podspec.ResourceOptions{})
 	s.Resources = podResources(pod)
 
 	statusPhase(in, &s)
@@ -136,8 +136,8 @@ func podResources(pod *corev1.Pod) *corev1.ResourceRequirements {
 	if r == nil {
 		r = &corev1.ResourceRequirements{}
 	}
-	r.Requests = podresources.Requests(pod, podresources.Options{})
-	r.Limits = podresources.Limits(pod, podresources.Options{})
+	r.Requests = podspec.Requests(pod, podspec.ResourceOptions{})
+	r.Limits = podspec.Limits(pod, podspec.ResourceOptions{})
 	return r
 }
 

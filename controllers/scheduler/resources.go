@@ -5,7 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"kuberow/controllers/internal/workload"
-	"kuberow/internal/base/podresources"
+	"kuberow/internal/model/podspec"
 )
 
 // What a pod takes of its node, as numbers.
@@ -70,10 +70,10 @@ func needsOf(p *corev1.Pod) needs {
 	n := needs{Ports: workload.HostPorts(p)}
 	if !summed(p) {
 		usual := corev1.ResourceList{corev1.ResourceCPU: usualCPU, corev1.ResourceMemory: usualMemory}
-		options := podresources.Options{UseStatusResources: true}
-		n.Requests = amountsOf(podresources.Requests(p, options))
+		options := podspec.ResourceOptions{UseStatusResources: true}
+		n.Requests = amountsOf(podspec.Requests(p, options))
 		options.NonMissingContainerRequests = usual
-		n.Counted = amountsOf(podresources.Requests(p, options))
+		n.Counted = amountsOf(podspec.Requests(p, options))
 		return n
 	}
 	for i := range p.Spec.Containers {

@@ -7,7 +7,7 @@ package cluster
 import (
 	"context"
 
-	"kuberow/internal/server"
+	"kuberow/server"
 )
 
 // Config holds the settings of a cluster. Most fields correspond to flags of kuberow serve.

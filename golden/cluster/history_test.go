@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/internal/datadir"
-	"kuberow/walkthrough/ripple"
+	"kuberow/server/datadir"
+	"kuberow/walkthrough/inspect/ripple"
 )
 
 func TestWhyAndHistory(t *testing.T) {

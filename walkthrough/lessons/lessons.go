@@ -1,6 +1,6 @@
 // Package lessons holds the lessons of kuberow lesson, one a folder. docs/writing-lessons.md says how one is written.
 //
-// Purpose: they are text, for people and for walkthrough/lesson; this file only puts them into the binary.
+// Purpose: they are text, for people and for walkthrough/classroom/lesson; this file only puts them into the binary.
 package lessons
 
 import "embed"

@@ -19,8 +19,8 @@ import (
 
 	"kuberow/api/auth"
 	"kuberow/api/kinds"
+	"kuberow/api/traffic"
 	"kuberow/api/wire"
-	"kuberow/internal/traffic"
 	"kuberow/sqlstore"
 )
 

@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"kuberow/api/wire"
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 	"kuberow/sqlstore"
 )
 

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	resourcehelper "k8s.io/component-helpers/resource"
 
-	"kuberow/internal/base/podresources"
+	"kuberow/internal/model/podspec"
 )
 
 var podNames = []corev1.ResourceName{
@@ -44,8 +44,8 @@ func addPod(out corev1.ResourceList, pod *corev1.Pod, now time.Time) {
 	if d, grace := pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds; d != nil && grace != nil && now.After(d.Add(time.Duration(*grace)*time.Second)) {
 		return
 	}
-	o := podresources.Options{UseStatusResources: true}
-	maps.Copy(out, compute(podresources.Requests(pod, o), podresources.Limits(pod, o)))
+	o := podspec.ResourceOptions{UseStatusResources: true}
+	maps.Copy(out, compute(podspec.Requests(pod, o), podspec.Limits(pod, o)))
 }
 
 func compute(requests, limits corev1.ResourceList) corev1.ResourceList {

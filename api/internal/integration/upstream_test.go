@@ -1,6 +1,6 @@
 package integration
 
-// The tests that use this file compare kuberow with upstream's recorded behavior. golden/README.md explains how to
+// The tests that use this file compare kuberow with upstream's recorded behavior. test/README.md explains how to
 // record it again.
 
 import (

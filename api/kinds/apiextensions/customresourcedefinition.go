@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
-	"kuberow/internal/crdstatus"
 )
 
 type definition = v1.CustomResourceDefinition
@@ -78,7 +77,7 @@ func terminate(c *kinds.Context, d *definition) error {
 	if !apihelpers.CRDHasFinalizer(d, v1.CustomResourceCleanupFinalizer) {
 		d.Finalizers = append(d.Finalizers, v1.CustomResourceCleanupFinalizer)
 	}
-	crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
+	SetCondition(d, v1.CustomResourceDefinitionCondition{
 		Type: v1.Terminating, Status: v1.ConditionTrue, Reason: "InstanceDeletionPending",
 		Message: "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon",
 	}, c.Now)

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"kuberow/api/kinds"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // Resources lists the resources of certificates.k8s.io, in discovery's order.

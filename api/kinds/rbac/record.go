@@ -6,7 +6,7 @@ import (
 	"k8s.io/component-helpers/auth/rbac/validation"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/traffic"
+	"kuberow/api/traffic"
 )
 
 // There are two ways to pass each check in escalation.go: with the verb escalate or bind, or by holding the role's

@@ -14,7 +14,7 @@ import (
 	"k8s.io/kube-aggregator/pkg/apis/apiregistration/v1/helper"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 )
 
 // The condition Available of an APIService says whether its group and version

@@ -7,8 +7,8 @@ import (
 	v1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"kuberow/api/kinds/apiextensions"
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/crdstatus"
 )
 
 // A CustomResourceDefinition that is being deleted takes its objects with it.
@@ -66,7 +66,7 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 	}
 	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d,
 		func(now *v1.CustomResourceDefinition) error {
-			crdstatus.SetCondition(now, last, s.Now())
+			apiextensions.SetCondition(now, last, s.Now())
 			apihelpers.CRDRemoveFinalizer(now, v1.CustomResourceCleanupFinalizer)
 			return nil
 		})
@@ -82,7 +82,7 @@ func endDefinition(s *reconcile.Step, d *v1.CustomResourceDefinition) {
 func sayTerminating(s *reconcile.Step, d *v1.CustomResourceDefinition, c v1.CustomResourceDefinitionCondition) reconcile.Write {
 	w := reconcile.Mutation(s.Key, reconcile.CustomResourceDefinitions, "status", d,
 		func(now *v1.CustomResourceDefinition) error {
-			crdstatus.SetCondition(now, c, s.Now())
+			apiextensions.SetCondition(now, c, s.Now())
 			return nil
 		})
 	w.Agent, w.Ignore = serverManager, reconcile.Gone

@@ -12,8 +12,8 @@ import (
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"kuberow/api/kinds/apiextensions"
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/crdstatus"
 )
 
 // The names of a CustomResourceDefinition are accepted when no other
@@ -73,7 +73,7 @@ func stepNames(s *reconcile.Step, d *v1.CustomResourceDefinition, given map[stri
 		establish(next, at)
 	}
 	if c := approval(d); c != nil && !apihelpers.IsCRDConditionEquivalent(c, apihelpers.FindCRDCondition(d, c.Type)) {
-		crdstatus.SetCondition(next, *c, at)
+		apiextensions.SetCondition(next, *c, at)
 	}
 	if equality.Semantic.DeepEqual(next.Status, d.Status) {
 		return
@@ -162,14 +162,14 @@ func decideNames(d *v1.CustomResourceDefinition, used *usedNames, at time.Time) 
 		}
 	}
 	names.Categories = wanted.Categories
-	crdstatus.SetCondition(d, accepted, at)
+	apiextensions.SetCondition(d, accepted, at)
 	switch old := apihelpers.FindCRDCondition(d, v1.Established); {
 	case old != nil && old.Status == v1.ConditionTrue:
 	case accepted.Status == v1.ConditionTrue:
-		crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
+		apiextensions.SetCondition(d, v1.CustomResourceDefinitionCondition{
 			Type: v1.Established, Status: v1.ConditionFalse, Reason: "Installing", Message: "the initial names have been accepted"}, at)
 	case old == nil:
-		crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
+		apiextensions.SetCondition(d, v1.CustomResourceDefinitionCondition{
 			Type: v1.Established, Status: v1.ConditionFalse, Reason: "NotAccepted", Message: "not all names are accepted"}, at)
 	}
 	used.take(names)
@@ -189,7 +189,7 @@ func inUse(name string) error { return fmt.Errorf("%q is already in use", name) 
 
 // establish says that the kind is served.
 func establish(d *v1.CustomResourceDefinition, at time.Time) {
-	crdstatus.SetCondition(d, v1.CustomResourceDefinitionCondition{
+	apiextensions.SetCondition(d, v1.CustomResourceDefinitionCondition{
 		Type: v1.Established, Status: v1.ConditionTrue, Reason: "InitialNamesAccepted", Message: "the initial names have been accepted"}, at)
 }
 

@@ -23,7 +23,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/metrics/metricsclient"
+	"kuberow/controllers/metricsclient"
 	"kuberow/sqlstore"
 )
 

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/metrics/metricsclient"
+	"kuberow/controllers/metricsclient"
 )
 
 // A step holds a read transaction and serves every autoscaler, so it must not wait for Docker or a metrics adapter.

@@ -10,8 +10,8 @@ import (
 	resourcehelper "k8s.io/component-helpers/resource"
 
 	"kuberow/controllers/internal/workload"
-	"kuberow/internal/base/podresources"
-	"kuberow/internal/metrics/metricsclient"
+	"kuberow/controllers/metricsclient"
+	"kuberow/internal/model/podspec"
 )
 
 // The defaults of kube-controller-manager.
@@ -86,7 +86,7 @@ func readiness(pod *corev1.Pod) corev1.PodCondition {
 // request returns the request of one container, or of the whole pod if container is empty.
 func request(pod *corev1.Pod, container string, resource corev1.ResourceName) (milli float64, err error) {
 	if container == "" && resourcehelper.IsPodLevelRequestsSet(pod) {
-		amount, ok := podresources.Requests(pod, podresources.Options{})[resource]
+		amount, ok := podspec.Requests(pod, podspec.ResourceOptions{})[resource]
 		if !ok {
 			return 0, fmt.Errorf("missing pod-level request for %s in Pod %s", resource, pod.Name)
 		}

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"kuberow/internal/metrics/metricsclient"
+	"kuberow/controllers/metricsclient"
 )
 
 // Every metric follows one rule: replicas = ceil(pods * current / target). Values are in thousandths, and sums are

@@ -19,8 +19,8 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/network/netmodel"
-	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/model/netmodel"
+	"kuberow/internal/model/netmodel/build"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/model/netmodel/build"
 )
 
 func setStatus[T any](s *reconcile.Step, u *unstructured.Unstructured, old, status T) {

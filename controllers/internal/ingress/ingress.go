@@ -12,8 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/network/netmodel"
-	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/model/netmodel"
+	"kuberow/internal/model/netmodel/build"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/network/netmodel/build"
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
+	"kuberow/internal/model/netmodel/build"
 )
 
 var webhooks = registrationv1.Resource("validatingwebhookconfigurations")

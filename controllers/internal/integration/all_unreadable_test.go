@@ -15,10 +15,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
+	"kuberow/api/encryption"
+	"kuberow/api/encryption/upstreamtest"
 	"kuberow/api/kinds"
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/encryption"
-	"kuberow/internal/encryption/upstreamtest"
 	"kuberow/sqlstore"
 )
 

@@ -23,7 +23,7 @@ import (
 	"kuberow/controllers/internal/autoscaler"
 	"kuberow/controllers/internal/fixture"
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/metrics/metricsclient"
+	"kuberow/controllers/metricsclient"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"kuberow/controllers/controllertest"
 	nodes "kuberow/controllers/internal/node"
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // What others put into a node's status stays there through heartbeats: extended resources, conditions, attached volumes.

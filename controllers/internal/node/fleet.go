@@ -16,8 +16,8 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/podsupport"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/controllers/podsupport"
+	"kuberow/internal/model/nodeos"
 )
 
 // The node fleet does for all nodes of this process what each kubelet does for

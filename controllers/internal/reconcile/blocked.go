@@ -10,7 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/internal/encryption"
+	"kuberow/api/encryption"
 )
 
 // What a loop does about unreadable rows. A key whose step read one is blocked: its plan is discarded, and an event

@@ -6,9 +6,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"kuberow/api/encryption"
 	"kuberow/api/kinds"
 	"kuberow/api/wire"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

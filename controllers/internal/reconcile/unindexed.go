@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/encryption"
 	"kuberow/api/kinds"
-	"kuberow/internal/encryption"
 	"kuberow/sqlstore"
 )
 

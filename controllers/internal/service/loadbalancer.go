@@ -4,7 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/internal/network/netmodel/build"
+	"kuberow/internal/model/netmodel/build"
 )
 
 // LoadBalancer returns the controller that publishes the address of a LoadBalancer Service. The address is the

@@ -14,8 +14,8 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
+	"kuberow/internal/model/imagemodel"
 )
 
 // commandLine combines the container's command and arguments with the image's, as Kubernetes does.

@@ -15,5 +15,5 @@
 // Processes cannot be saved. After a restart, a fork or a change of leader, containers are restored from the pods'
 // status with the same IDs and addresses. Trivial commands are replayed from their start time and others start again.
 // A container whose variables or volumes cannot be read is suspended until they can.
-// Persistent volumes and final logs come from internal/simulation/podstore.
+// Persistent volumes and final logs come from controllers/kubelet/simulated/podstore.
 package simulated

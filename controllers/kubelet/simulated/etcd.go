@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/controllers/kubelet/simulated/etcddata"
 	"kuberow/controllers/kubelet/simulated/internal/controlplane"
 	"kuberow/controllers/kubelet/simulated/internal/etcdtools"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/simulation/etcddata"
 	"kuberow/sqlstore"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/internal/simapi"
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // guessedPod is a runtime with one pod, in which the image */shop is described.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/simulation/podstore"
+	"kuberow/controllers/kubelet/simulated/podstore"
 )
 
 // A log drops its oldest lines when it outgrows its share of the cluster's budget.

@@ -14,8 +14,8 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/openssl"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/simulation/nodeos"
-	"kuberow/internal/simulation/podstore"
+	"kuberow/controllers/kubelet/simulated/podstore"
+	"kuberow/internal/model/nodeos"
 )
 
 // bootMachines gives each node its operating system, with the stored changes to its files.

@@ -18,9 +18,9 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
-	"kuberow/internal/network/netmodel"
-	"kuberow/internal/simulation/addons"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/addons"
+	"kuberow/internal/model/netmodel"
+	"kuberow/internal/model/nodeos"
 )
 
 var _ netmodel.Runtime = (*Runtime)(nil)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"kuberow/internal/simulation/podstore"
+	"kuberow/controllers/kubelet/simulated/podstore"
 )
 
 // The kernel pauses the programs while the machine sleeps. The pauses are also stored, because a restart derives the

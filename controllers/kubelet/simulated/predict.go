@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/internal/simulation/addons"
+	"kuberow/internal/model/addons"
 )
 
 // An Assumption describes a container whose results the simulator will assume.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
+	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/internal/base/atomicfile"
-	"kuberow/internal/simulation/podstore"
 )
 
 // Scratch files are those that a real node keeps only for a running pod: its emptyDirs and its containers' writable

@@ -15,15 +15,15 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/controllers/kubelet"
+	"kuberow/controllers/kubelet/simulated/etcddata"
 	"kuberow/controllers/kubelet/simulated/internal/controlplane"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/network"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/network/netmodel"
-	"kuberow/internal/simulation/etcddata"
-	"kuberow/internal/simulation/nodeos"
-	"kuberow/internal/simulation/podstore"
+	"kuberow/controllers/kubelet/simulated/podstore"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/internal/model/netmodel"
+	"kuberow/internal/model/nodeos"
 )
 
 // Name is what container IDs start with.

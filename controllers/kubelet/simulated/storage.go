@@ -17,7 +17,7 @@ import (
 	"kuberow/api/auth"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/simulation/podstore"
+	"kuberow/controllers/kubelet/simulated/podstore"
 )
 
 // Volumes are saved when a container exits and before an exec returns. Other changes wait for saveDelay, and longer in

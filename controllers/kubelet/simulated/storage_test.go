@@ -16,7 +16,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/simulation/podstore"
+	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 	"kuberow/sqlstore/storetest"

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/simulation/podstore"
+	"kuberow/controllers/kubelet/simulated/podstore"
 )
 
 // The handles of stored volumes, other than those of PersistentVolumes.

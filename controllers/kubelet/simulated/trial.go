@@ -16,8 +16,8 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/internal/simapi"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/internal/model/netmodel"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/podsupport"
+	"kuberow/controllers/podsupport"
 )
 
 // messageFile is the volume below each container's terminationMessagePath.

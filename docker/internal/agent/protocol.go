@@ -13,7 +13,7 @@ import (
 	"net/netip"
 	"time"
 
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // The agent takes one of these as its last argument.

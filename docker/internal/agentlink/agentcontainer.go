@@ -16,8 +16,8 @@ import (
 	"github.com/docker/docker/api/types/versions"
 	"github.com/docker/docker/pkg/stdcopy"
 
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/dockerhost"
 )
 
 // Suffixes that the network's name gets in container names.

@@ -16,8 +16,8 @@ import (
 	"github.com/docker/docker/api/types/image"
 	"github.com/docker/docker/client"
 
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent/embedded"
-	"kuberow/internal/dockerhost"
 )
 
 const agentImage = "kuberow.dev/agent"

@@ -15,8 +15,8 @@ import (
 
 	"github.com/docker/docker/client"
 
+	"kuberow/docker/dockerhost"
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/dockerhost"
 )
 
 // agentTimeout bounds starting the agent, and each update of its state.

@@ -12,20 +12,20 @@ import (
 
 // otherRenames lists the files and folders that may rename a file, each with the reason why Write does not fit.
 var otherRenames = map[string]string{
-	"internal/scenario/resume.go":                  "moves a saved attempt into an empty folder",
-	"controllers/kubelet/simulated/":               "the simulated file system is in memory",
-	"docker/internal/agent/volume/atomic.go":       "switches a volume's ..data link, as the kubelet does",
-	"docker/internal/agent/volume/logs.go":         "rotates logs, and stays inside an os.Root",
-	"golden/":                                      "test tools",
-	"internal/base/atomicfile/":                    "the implementation",
-	"internal/base/clusterenv/":                    "moves a command's files home, and stays inside an os.Root",
-	"internal/datadir/snapshot.go":                 "moves a directory of synced keys",
-	"internal/base/dbfile/copy.go":                 "publishes a database, and must never replace one",
-	"internal/base/program/program.go":             "replaces links to a running program",
-	"internal/server/localmembers/localmembers.go": "moves a database that SQLite wrote",
-	"internal/tools/":                              "build tools",
-	"walkthrough/gitexport/checkout.go":            "stays inside an os.Root, and keeps its temporary file in .git",
-	"walkthrough/lab/folder.go":                    "moves the student's files aside",
+	"walkthrough/classroom/scenario/resume.go":  "moves a saved attempt into an empty folder",
+	"controllers/kubelet/simulated/":            "the simulated file system is in memory",
+	"docker/internal/agent/volume/atomic.go":    "switches a volume's ..data link, as the kubelet does",
+	"docker/internal/agent/volume/logs.go":      "rotates logs, and stays inside an os.Root",
+	"test/":                                     "test tools",
+	"internal/base/atomicfile/":                 "the implementation",
+	"internal/base/clusterenv/":                 "moves a command's files home, and stays inside an os.Root",
+	"server/datadir/snapshot.go":                "moves a directory of synced keys",
+	"internal/base/dbfile/copy.go":              "publishes a database, and must never replace one",
+	"internal/base/program/program.go":          "replaces links to a running program",
+	"server/localmembers/localmembers.go":       "moves a database that SQLite wrote",
+	"hack/":                                     "build tools",
+	"walkthrough/inspect/gitexport/checkout.go": "stays inside an os.Root, and keeps its temporary file in .git",
+	"walkthrough/classroom/lab/folder.go":       "moves the student's files aside",
 }
 
 // Writing a temporary file and renaming it looks easy, and most hand-written versions forget a sync.

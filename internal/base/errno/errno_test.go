@@ -45,12 +45,12 @@ func TestBrokenPipe(t *testing.T) {
 
 func TestWindowsCodeComparesNoPOSIXErrors(t *testing.T) {
 	allowed := map[string]bool{
-		"docker/dial.go":                     true, // the agent's protocol sends the error by name
-		"walkthrough/play/typist/machine.go": true, // only Linux has the network namespace that it detects
+		"docker/dial.go": true, // the agent's protocol sends the error by name
+		"walkthrough/classroom/play/typist/machine.go": true, // only Linux has the network namespace that it detects
 	}
 	constant := regexp.MustCompile(`\bsyscall\.E[A-Z0-9]+\b`)
 	comment := regexp.MustCompile(`(?m)^\s*//.*`)
-	skipped := []string{"bin", "golden", "docker/internal/agent"} // the agent's system calls run on Linux
+	skipped := []string{"bin", "test", "docker/internal/agent"} // the agent's system calls run on Linux
 	windows := build.Default
 	windows.GOOS = "windows"
 	const root = "../../.."

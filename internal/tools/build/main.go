@@ -14,7 +14,7 @@ import (
 	"runtime"
 	"strings"
 
-	"kuberow/internal/version"
+	"kuberow/internal/base/version"
 )
 
 // The version that the built-in kubectl prints, and sends in its User-Agent header.
@@ -75,7 +75,7 @@ func build(o options) error {
 	if o.version == "" {
 		o.version = checkout().Version()
 	}
-	ldflags := "-s -w " + kubectlVersion + " -X kuberow/internal/version.build=" + o.version
+	ldflags := "-s -w " + kubectlVersion + " -X kuberow/internal/base/version.build=" + o.version
 	return goBuild{
 		pkg:    ".",
 		output: o.output,

@@ -12,7 +12,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/kubectl/pkg/cmd"
 
-	"kuberow/internal/cli"
+	"kuberow/cli"
 	"kuberow/walkthrough/internal/cmdline"
 )
 

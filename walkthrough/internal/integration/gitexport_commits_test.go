@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/yaml"
 
-	"kuberow/walkthrough/gitexport"
+	"kuberow/walkthrough/inspect/gitexport"
 )
 
 // asFiles are objects as a repository holds them: without Secrets, and without what kubectl does not print.

@@ -31,9 +31,9 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/golden/cluster"
-	"kuberow/internal/datadir"
-	"kuberow/internal/server"
-	"kuberow/walkthrough/gitexport"
+	"kuberow/server"
+	"kuberow/server/datadir"
+	"kuberow/walkthrough/inspect/gitexport"
 )
 
 var long = flag.Bool("long", false, "compare 200 revisions of a longer history")

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/walkthrough/play"
+	"kuberow/walkthrough/classroom/play"
 )
 
 func TestOnlyATrustedShellRunsTheInstalledSQLite(t *testing.T) {

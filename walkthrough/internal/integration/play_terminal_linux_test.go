@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/walkthrough/play"
-	"kuberow/walkthrough/play/typist"
+	"kuberow/walkthrough/classroom/play"
+	"kuberow/walkthrough/classroom/play/typist"
 )
 
 // hostile is what a person's shell may do at its start: all of it points to a cluster at work.

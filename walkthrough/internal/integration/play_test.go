@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/internal/cli"
-	"kuberow/internal/datadir"
-	"kuberow/walkthrough/play"
+	"kuberow/cli"
+	"kuberow/server/datadir"
+	"kuberow/walkthrough/classroom/play"
 )
 
 // TestMain lets this binary be what lies on the desk.

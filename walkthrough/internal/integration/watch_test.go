@@ -13,10 +13,10 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
-	"kuberow/internal/datadir"
+	"kuberow/server/datadir"
 	"kuberow/sqlstore/storetest"
 	"kuberow/tables"
-	"kuberow/walkthrough/watch"
+	"kuberow/walkthrough/inspect/watch"
 )
 
 // A server ends a watch when it likes. The client goes on where it was, as its last event or bookmark said, until that is too long ago.

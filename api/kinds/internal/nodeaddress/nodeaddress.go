@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"kuberow/api/kinds"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // Loopback is the detail of the error for an endpoint in the loopback range.

@@ -18,9 +18,9 @@ var allowed = strings.Fields(`
 	archive/tar bufio bytes cmp compress/gzip container/heap crypto/md5 crypto/sha1 crypto/sha256 crypto/sha512
 	embed encoding/base64 encoding/binary encoding/hex encoding/json errors fmt hash hash/fnv html io io/fs iter
 	maps math net/netip net/url path regexp regexp/syntax slices sort strconv strings sync sync/atomic unicode
-	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/network/netmodel
-	kuberow/internal/simulation/nodeos kuberow/internal/base/yamllimit kuberow/internal/base/capability
-	crypto/x509/pkix encoding/pem text/tabwriter k8s.io/apimachinery/pkg/util/duration kuberow/internal/base/imagemodel
+	unicode/utf8 mvdan.cc/sh/v3/expand mvdan.cc/sh/v3/pattern mvdan.cc/sh/v3/syntax kuberow/internal/model/netmodel
+	kuberow/internal/model/nodeos kuberow/internal/base/yamllimit kuberow/internal/model/capability
+	crypto/x509/pkix encoding/pem text/tabwriter k8s.io/apimachinery/pkg/util/duration kuberow/internal/model/imagemodel
 	kuberow/internal/base/lazyregexp`)
 
 // Packages that can reach the host, with the names in them that cannot.
@@ -62,7 +62,7 @@ func hostAccess(t *testing.T, name string, source any) (found []string) {
 }
 
 func TestSimulatorCannotReachTheHost(t *testing.T) {
-	files, err := filepath.Glob("../../../../internal/network/netmodel/*.go")
+	files, err := filepath.Glob("../../../../internal/model/netmodel/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kuberow/docker/internal/agent/forward"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // forwardPort proxies a published port to a pod, until the container is removed.

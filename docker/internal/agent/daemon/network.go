@@ -16,7 +16,7 @@ import (
 	"kuberow/docker/internal/agent/firewall"
 	"kuberow/docker/internal/agent/forward"
 	"kuberow/docker/internal/agent/nameserver"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // network is the agent's state. Connections and DNS queries never wait for its lock.

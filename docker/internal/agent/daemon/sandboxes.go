@@ -10,7 +10,7 @@ import (
 
 	"kuberow/docker/internal/agent"
 	"kuberow/docker/internal/agent/firewall"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 type sandbox struct {

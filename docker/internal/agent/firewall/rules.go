@@ -17,7 +17,7 @@ import (
 	"slices"
 	"time"
 
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // Cluster is what the rules of all pods are computed from.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kuberow/docker/internal/agent"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // Socket is an address to listen on.

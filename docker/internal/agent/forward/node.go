@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // NodeRoutes returns the routes in the network namespace of a separate node: its node ports, host ports and health

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/utils/lru"
 
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // Server answers queries over UDP and TCP.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 func start(t *testing.T, domain string, records []netmodel.Record, upstream ...string) *Server {

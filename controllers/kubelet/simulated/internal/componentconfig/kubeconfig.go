@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"kuberow/internal/base/yamllimit"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // Kubeconfig is the current context of a kubeconfig. Inline data is not decoded, because it can be a placeholder.

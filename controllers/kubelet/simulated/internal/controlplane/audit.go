@@ -8,7 +8,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // maxAuditBytes keeps the audit log from filling its node. A log that exceeds it loses its older half.

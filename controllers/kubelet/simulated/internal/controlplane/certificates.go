@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"kuberow/controllers/kubelet/simulated/internal/openssl"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // The certificates on a node are placeholders. Their models have the names and purposes that kubeadm gives

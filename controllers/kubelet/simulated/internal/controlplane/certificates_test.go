@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 func TestWrongCredentials(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // maxQueryLines limits the log of a DNS pod per minute, so that a load test does not exceed the container's limit.

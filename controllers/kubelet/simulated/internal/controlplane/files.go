@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // data has each component's manifest.

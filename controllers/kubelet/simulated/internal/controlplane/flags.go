@@ -10,7 +10,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/componentconfig"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // applied lists the flags whose values take effect. Changing any other flag leads to a warning.

@@ -16,7 +16,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 const accountDir = "/var/run/secrets/kubernetes.io/serviceaccount"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // database is an image whose server is not simulated, but whose entrypoint's first check is.

@@ -21,7 +21,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/controllers/kubelet/simulated/internal/shell"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // Image is an image's configuration and content. Its slices, maps and files are shared, and must not be modified.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 var (

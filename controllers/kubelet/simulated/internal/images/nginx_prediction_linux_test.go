@@ -19,7 +19,7 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // oneConfigMap is a cluster in which every ConfigMap has the same data.

@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 var nginxCases = flag.Int("nginx-cases", 40, "how many configurations each comparison with nginx uses")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // withSite returns a command that replaces nginx's default server with one that has these directives.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"kuberow/controllers/kubelet/simulated/internal/images"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/internal/model/netmodel"
 )
 
 var update = flag.Bool("update", false, "write servers.json of package imagemodel")
@@ -29,7 +29,7 @@ func TestPortsAreCurrent(t *testing.T) {
 	}
 	want := "[\n" + strings.Join(lines, ",\n") + "\n]\n"
 	if *update {
-		const file = "../../../../../internal/base/imagemodel/servers.json"
+		const file = "../../../../../internal/model/imagemodel/servers.json"
 		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // ContainerConfig describes a container. The kernel never modifies its slices and maps, so they may be shared.

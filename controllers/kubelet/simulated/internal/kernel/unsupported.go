@@ -3,7 +3,7 @@ package kernel
 import (
 	"fmt"
 
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // StatusNotSimulated is the exit status of an abandoned command.

@@ -4,7 +4,7 @@ import (
 	"encoding/base64"
 	"fmt"
 
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // kubeconfig names the CA's file, so that an edited copy still works in a fork, which has another CA.

@@ -11,7 +11,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/network"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // Login is one session of kuberow ssh, with the connections that it opens to other nodes.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // startSteps is the cost of a native program or an ssh connection. It limits a loop to 50 of them per second.

@@ -6,7 +6,7 @@ import (
 	"path"
 
 	"kuberow/internal/base/yamllimit"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 // maxDuplicates bounds the warnings of one node, which travel in HTTP headers.

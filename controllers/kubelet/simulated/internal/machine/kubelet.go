@@ -13,7 +13,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/componentconfig"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/simulation/nodeos"
+	"kuberow/internal/model/nodeos"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/options"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 var (

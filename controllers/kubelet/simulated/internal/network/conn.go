@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // Conn is one end of a connection.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/internal/model/netmodel"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // Certificate is what a listener presents to a TLS client.

@@ -15,8 +15,8 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // The errors of sockets, with the C library's text. A timeout is kernel.ErrTimeout.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // DialLoopback connects to a port on the pod's loopback interface, as port-forward does.

@@ -11,8 +11,8 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/base/imagemodel"
-	"kuberow/internal/network/netmodel"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/internal/model/netmodel"
 )
 
 // The errors of lookups, in addition to kernel.ErrTimeout.

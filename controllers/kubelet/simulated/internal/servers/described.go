@@ -10,7 +10,7 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/network"
-	"kuberow/internal/base/imagemodel"
+	"kuberow/internal/model/imagemodel"
 )
 
 // Described returns the server that a lab describes.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kuberow/internal/base/capability"
+	"kuberow/internal/model/capability"
 )
 
 // Capabilities is a set of Linux capabilities, with the bits that /proc/PID/status shows.

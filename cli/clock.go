@@ -1,0 +1,40 @@
+package cli
+
+import (
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"kuberow/server/datadir"
+)
+
+func clock() *cobra.Command {
+	var dir string
+	var by time.Duration
+	c := &cobra.Command{
+		Use:   "clock [+DURATION]",
+		Short: "Print or advance the cluster's clock",
+		Long: `Print the cluster's time, or advance the running server's clock by a duration such as +1h or +90s.
+
+Timers fire in order while the clock advances: nodes send heartbeats, events expire and CronJobs
+run. Press Ctrl-C to stop early. The clock cannot move backward.
+
+Real containers and clients keep this machine's time. kubectl describe shows the age of a new
+event as <invalid>, unless you use kuberow kubectl. kubectl get uses the server's clock.`,
+		Example: "  kuberow clock +1h",
+		Args: func(_ *cobra.Command, args []string) (err error) {
+			if len(args) == 0 {
+				return nil
+			}
+			if by, err = time.ParseDuration(args[0]); err != nil || by < time.Second || len(args) > 1 {
+				return Usage("clock accepts one duration of at least a second, such as +1h or +90s, got %q", args)
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, _ []string) error {
+			return datadir.Clock(c.Context(), dir, by, c.OutOrStdout())
+		},
+	}
+	serverDir(c.Flags(), &dir)
+	return c
+}

@@ -1,3 +1,0 @@
-// Package causes tests the recorded causes by experiment: it runs random commands on a deterministic cluster, and then
-// again with some left out. golden/README.md describes what must hold.
-package causes

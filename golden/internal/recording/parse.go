@@ -1,0 +1,308 @@
+package recording
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kuberow/golden/internal/varying"
+	"kuberow/internal/base/lazyregexp"
+)
+
+// FormatOf returns the format that a text claims to have, or 0 if this package does not read that.
+func FormatOf(text string) int {
+	for line := range strings.Lines(text) {
+		for format := FlatFormat; format <= SharedShellFormat; format++ {
+			if line[0] == '#' && squeeze(line) == header(format) {
+				return format
+			}
+		}
+	}
+	return 0
+}
+
+// Outline returns a text with the same settings and commands, which is much faster to parse.
+func Outline(text string) string {
+	if FormatOf(text) < NestedFormat {
+		return text
+	}
+	var outline strings.Builder
+	for line := range strings.Lines(text) {
+		if strings.IndexAny(line, "#$!") != 0 {
+			line = "\n"
+		}
+		outline.WriteString(line)
+	}
+	return outline.String()
+}
+
+func squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// Parse reads the part of a recording before its input files.
+func Parse(text string) (*File, error) { return parseText(text, false) }
+
+func parseText(text string, mixed bool) (*File, error) {
+	p := &parser{file: &File{}, mixed: mixed, lines: strings.Split(strings.TrimRight(text, "\n"), "\n")}
+	p.file.Format = cmp.Or(FormatOf(text), NestedFormat)
+	for p.number < len(p.lines) && strings.TrimSpace(text) != "" {
+		if err := p.line(p.next()); err != nil {
+			return nil, fmt.Errorf("line %d: %w", p.number, err)
+		}
+		if p.file.Format >= NestedFormat && p.request != nil && p.request.head.number == p.number {
+			if err := p.body(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, s := range p.file.Steps {
+		for _, r := range s.requests {
+			if r.status == "" {
+				return nil, fmt.Errorf(`line %d: the request has no response, such as "< 200 OK"`, r.head.number)
+			}
+		}
+	}
+	p.file.trailer = p.prose
+	return p.file, nil
+}
+
+type parser struct {
+	file    *File
+	mixed   bool // a merge may have put bodies of format 3 into a file of format 4
+	lines   []string
+	number  int      // of lines read
+	prose   []string // comments and blank lines, which belong to the next other line
+	step    *Step
+	request *request
+}
+
+func (p *parser) next() string {
+	text := p.lines[p.number]
+	p.number++
+	trimmed := strings.TrimRight(text, " \t\r")
+	if strings.HasSuffix(trimmed, `\`) && strings.IndexAny(text, "$!") == 0 { // a shell keeps an escaped space
+		return text
+	}
+	return trimmed
+}
+
+func (p *parser) line(text string) error {
+	mark, rest, _ := strings.Cut(text, " ")
+	switch {
+	case text == "" || strings.HasPrefix(strings.TrimSpace(text), "#"):
+		p.comment(text)
+	case mark == "$" || mark == "!":
+		p.step = &Step{Line: p.number, Command: rest, Setup: mark == "!", prose: p.prose}
+		p.file.Steps = append(p.file.Steps, p.step)
+		p.prose = nil
+		p.request = nil
+	case mark == "ignore":
+		return p.ignore(text)
+	case !slices.Contains([]string{"", ">", ">?", "<", "|", "|?", "?"}, mark) && text != anyOrderLine:
+		return fmt.Errorf("expected a line that starts with #, $, !, >, <, |, ?, ignore or a space, got %.80q", text)
+	case p.step == nil || p.step.Setup:
+		return fmt.Errorf("a recorded line has no $ command above it: %.80q", text)
+	default:
+		return p.recorded(mark, rest)
+	}
+	return nil
+}
+
+func (p *parser) comment(text string) {
+	words := squeeze(text)
+	switch {
+	case FormatOf(words) != 0:
+	case p.file.Format >= NestedFormat && text != "" && text[0] != '#': // a setting is not indented
+		p.prose = append(p.prose, indent+strings.TrimSpace(text))
+	case strings.HasPrefix(words, simulationHeader):
+		p.file.Simulation = words[len(simulationHeader):]
+	case strings.HasPrefix(words, seedHeader) && p.step == nil:
+		p.file.Seed = words[len(seedHeader):]
+	case words == NamespaceHeader && p.step == nil:
+		p.file.DelaysNamespaces = true
+	case p.step == nil && clientsSyntax().MatchString(words):
+		p.file.clients = strings.Fields(words[len(clientsHeader):])
+	case strings.HasPrefix(text, blockIndent): // after an update, it might otherwise continue a block
+		p.prose = append(p.prose, indent+strings.TrimSpace(text))
+	default:
+		p.prose = append(p.prose, text)
+	}
+}
+
+// ignore adds a rule. Its position is its scope, so a position that could mean either of two commands is an error.
+func (p *parser) ignore(text string) error {
+	rule, err := parseRule(text)
+	switch {
+	case err != nil:
+		return err
+	case p.step == nil:
+		p.file.rules = append(p.file.rules, rule)
+		p.prose = append(p.prose, text)
+	case p.step.Setup || !p.step.isEmpty() || slices.Contains(p.prose, ""):
+		return errors.New(`put "ignore" directly below a "$" command, or above the first command for the whole file`)
+	default:
+		p.step.rules = append(p.step.rules, rule)
+		p.step.below = slices.Concat(p.step.below, p.prose, []string{text})
+		p.prose = nil
+	}
+	return nil
+}
+
+var (
+	headSyntax   = lazyregexp.New(`^\S+ /`)
+	statusSyntax = lazyregexp.New(`^(\d{3}\b|` + noResponse + `)[\w '-]*$`)
+	fieldSyntax  = lazyregexp.New(`^((?:"(?:[^"\\]|\\.)*"|[^"])+?): +(.+)$`)
+	flatSyntax   = lazyregexp.New(`^` + indent + `(\w+[.\[]|\[\d|~ |` + backgroundLine + `)`)
+	partsSyntax  = lazyregexp.New(`^(<varies(?::\d+)?>) = (\S*<hashed [ -~]*)$`)
+)
+
+func (p *parser) recorded(mark, rest string) (err error) {
+	afterBlank := slices.Contains(p.prose, "")
+	comments := slices.DeleteFunc(p.prose, func(text string) bool { return text == "" })
+	p.prose = nil
+	l := line{number: p.number, comments: comments, optional: strings.HasSuffix(mark, "?")}
+	switch mark {
+	case ">", ">?":
+		l.text, err = unquote(rest)
+		if err != nil || !headSyntax().MatchString(l.text) {
+			return fmt.Errorf("expected a method and a path, got %.80q", rest)
+		}
+		p.request = &request{head: l, barrier: afterBlank}
+		p.step.requests = append(p.step.requests, p.request)
+	case "|", "|?":
+		l.text, err = unquote(rest)
+		p.step.output = append(p.step.output, l)
+		p.request = nil
+	case "|*":
+		p.step.anyOrder = true
+		p.prose = comments
+	case "?":
+		p.prose = comments
+		if p.step.exit, err = strconv.Atoi(rest); err != nil {
+			return fmt.Errorf("expected an exit status, got %.80q", rest)
+		}
+	case "<":
+		if p.request == nil || p.request.status != "" || !statusSyntax().MatchString(rest) {
+			return fmt.Errorf(`expected one status per request, such as "< 200 OK", got %.80q`, rest)
+		}
+		p.request.status = rest
+		p.request.aboveStatus = comments
+	default:
+		return p.field(l, strings.TrimLeft(rest, " "))
+	}
+	return err
+}
+
+// body reads the YAML between a request's head and its status.
+func (p *parser) body() (err error) {
+	r := p.request
+	var text []string
+	for p.number < len(p.lines) && strings.IndexAny(p.lines[p.number]+" ", " \t\r#") == 0 {
+		text = append(text, p.next())
+	}
+	if len(text) == 0 {
+		return nil
+	}
+	if p.mixed && slices.ContainsFunc(text, flatSyntax().MatchString) {
+		p.number = r.head.number // to read it again, line by line
+		return nil
+	}
+	r.sent, p.prose, err = readYAML(text, r.head.number)
+	if i := slices.IndexFunc(r.sent, func(l line) bool { return l.key == backgroundKey && l.text == "true" }); i >= 0 {
+		r.background = true
+		r.head.comments = append(r.head.comments, outsideYAML(r.sent[i].comments)...)
+		r.sent = slices.Delete(r.sent, i, i+1)
+	}
+	p.prose = outsideYAML(p.prose)
+	if err == nil && p.number < len(p.lines) && !strings.HasPrefix(p.lines[p.number], "<") {
+		return fmt.Errorf(`line %d: expected an indented field, or a response such as "< 200 OK"`, p.number+1)
+	}
+	return err
+}
+
+// outsideYAML limits the indentation of comments, so that they cannot continue a block above them.
+func outsideYAML(comments []string) []string {
+	return each(comments, func(text string) string { return text[max(0, indentation(text)-len(indent)):] })
+}
+
+func (p *parser) field(l line, text string) error {
+	r := p.request
+	if r != nil && text == backgroundLine {
+		r.background = true
+		p.prose = l.comments
+		return nil
+	}
+	if trait, found := strings.CutPrefix(text, traitMark); found {
+		return p.trait(trait, l.comments)
+	}
+	m := fieldSyntax().FindStringSubmatch(text)
+	if r != nil && r.status != "" && m == nil {
+		return fmt.Errorf(`expected a path and a value, such as "spec.replicas: 1", got %.80q`, text)
+	}
+	if r == nil || m == nil {
+		return fmt.Errorf(`expected "FIELD: VALUE" below a request or response, got %.80q`, text)
+	}
+	l.key = m[1]
+	if err := p.value(&l, m[2]); err != nil {
+		return err
+	}
+	switch {
+	case r.status == "":
+		r.sent = append(r.sent, l)
+	case strings.HasPrefix(l.key, "("):
+		r.answer = append(r.answer, l)
+	default:
+		r.assertions = append(r.assertions, l)
+	}
+	return nil
+}
+
+func (p *parser) trait(text string, comments []string) error {
+	r := p.request
+	if r == nil || r.status != "" || len(r.sent) == 0 {
+		return errors.New(`a "~" line must be below a field of a request`)
+	}
+	field := &r.sent[len(r.sent)-1]
+	field.traits = append(field.traits, text)
+	field.comments = append(field.comments, comments...)
+	return nil
+}
+
+func (p *parser) value(l *line, text string) (err error) {
+	if m := partsSyntax().FindStringSubmatch(text); m != nil {
+		l.text = m[1]
+		l.parts = varying.Pattern(m[2])
+		return nil
+	}
+	if text != "|" && text != "|-" {
+		l.typed = typedValue().MatchString(text)
+		l.text, err = unquote(text)
+		return err
+	}
+	var block []string
+	for p.number < len(p.lines) && strings.HasPrefix(p.lines[p.number], blockIndent) {
+		part, err := unquote(strings.TrimPrefix(p.next(), blockIndent))
+		if err != nil {
+			return err
+		}
+		block = append(block, part)
+	}
+	if text == "|" {
+		block = append(block, "")
+	}
+	l.text = strings.Join(block, "\n")
+	return nil
+}
+
+func unquote(text string) (string, error) {
+	if !strings.HasPrefix(text, `"`) {
+		return text, nil
+	}
+	plain, err := strconv.Unquote(text)
+	if err != nil {
+		return "", fmt.Errorf("expected a quoted string with Go's escapes, got %.80q", text)
+	}
+	return plain, nil
+}

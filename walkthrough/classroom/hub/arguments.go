@@ -1,0 +1,155 @@
+package hub
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/archive"
+)
+
+// Teachers repeat their command to resume a class. So an argument is compared with what it held the last time, and not
+// with the stored assignment, which the teacher may have corrected or deleted on their page since.
+// An edited argument replaces the assignment only if it has every change made to that since the two were last equal.
+
+// origin is a row of the table assignment_origin.
+type origin struct {
+	Place    string
+	Checksum string
+	Exam     bool
+	Base     fileSums
+}
+
+func (o origin) store(tx *sqlx.Tx, assignment int64) error {
+	_, err := tx.Exec(`INSERT INTO assignment_origin VALUES (?, ?, ?, ?, ?)
+		ON CONFLICT DO UPDATE SET checksum = excluded.checksum, exam = exam OR excluded.exam, base = excluded.base`,
+		assignment, o.Place, o.Checksum, o.Exam, o.Base)
+	return err
+}
+
+func (c Config) assignRequests(ctx context.Context, classDir string) (requests []assignRequest, err error) {
+	for i, text := range slices.Concat(c.Assign, c.Exams) {
+		a, err := parseAssignment(ctx, text)
+		if err != nil {
+			return nil, err
+		}
+		for _, other := range requests {
+			if a.hasNameOf(other.assignment) && a.checksum != other.assignment.checksum {
+				return nil, fmt.Errorf("%s and %s would both be the %s %s; rename one of them",
+					other.argument, archive.Redact(text), a.Kind, a.Name)
+			}
+		}
+		request := assignRequest{assignment: a, argument: archive.Redact(text)}
+		request.origin = origin{Place: placeOf(text, classDir), Checksum: a.checksum, Base: a.files}
+		request.origin.Exam = i >= len(c.Assign)
+		if request.origin.Exam {
+			request.form = settingsForm{Exam: new(true)}
+			request.firstMinutes = c.ExamMinutes
+		}
+		requests = append(requests, request)
+	}
+	return requests, nil
+}
+
+// placeOf stays the same for a path inside the class's directory when that is moved.
+func placeOf(argument, classDir string) string {
+	_, missing := os.Stat(argument)
+	if absolute, err := filepath.Abs(argument); err == nil && missing == nil {
+		argument = strings.TrimPrefix(absolute, classDir+string(filepath.Separator))
+	}
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(argument)))
+}
+
+// assignArguments changes nothing if a name clashes. It leaves exams for Serve, because they need an engine.
+func (h *hub) assignArguments(requests []assignRequest) error {
+	for i := range requests {
+		if err := h.omitRepeated(&requests[i]); err != nil {
+			return err
+		}
+	}
+	for _, request := range requests {
+		if old := h.replacedBy(request.assignment); request.form.Exam != nil || old != nil && old.Exam {
+			h.exams = append(h.exams, request)
+		} else if _, err := h.assign(request); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// assignWaiting assigns what the command line has left for an engine.
+func (h *hub) assignWaiting() error {
+	for _, request := range h.exams {
+		if _, err := h.assign(request); err != nil {
+			return err
+		}
+	}
+	return h.assignScheduleArgument()
+}
+
+// omitRepeated reduces a request to what the teacher has changed since they last gave its argument.
+func (h *hub) omitRepeated(request *assignRequest) error {
+	a := request.assignment
+	old := h.replacedBy(a)
+	if old == nil {
+		return nil
+	}
+	var earlier []origin
+	err := h.db.Select(&earlier,
+		`SELECT place, checksum, exam, base FROM assignment_origin WHERE assignment = ?`, old.ID)
+	if err != nil {
+		return err
+	}
+	if !old.Exam && slices.ContainsFunc(earlier, func(o origin) bool { return o.Exam }) { // undone on the page
+		request.form = settingsForm{}
+		request.firstMinutes = nil
+	}
+	last, known := request.origin.among(earlier)
+	if a.checksum != old.checksum {
+		request.origin.Base = last.Base
+	}
+	lacking := a.files.lacks(last.Base, old.files)
+	switch {
+	case old.Deleted:
+		h.log.Printf("%s is ignored, because %q was deleted; assign it on the teacher's page to restore it",
+			request.argument, old.Title)
+	case a.checksum == old.checksum:
+	case !known && len(earlier) > 0 && !a.hasTitleOf(old):
+		return fmt.Errorf("%s would replace %q, which is also named %s; rename it, or upload it as a correction",
+			request.argument, old.Title, old.Name)
+	case last.Base == nil: // another lab, or an earlier hub did not record which of the two is newer
+		h.log.Printf("%s does not replace %q, from which it differs in %s; "+
+			"upload it on the teacher's page if it is a correction, or rename it if it is another assignment",
+			request.argument, old.Title, strings.Join(a.files.differences(old.files), ", "))
+	case len(lacking) > 0:
+		h.log.Printf("the later correction of %q stays, because %s lacks its changes to %s; "+
+			"copy them there, or upload it on the teacher's page to discard them",
+			old.Title, request.argument, strings.Join(lacking, ", "))
+	case a.checksum == last.Checksum:
+		h.log.Printf("the later correction of %q stays, because %s has not changed; "+
+			"to use it, upload it on the teacher's page", old.Title, request.argument)
+	default:
+		request.origin.Base = a.files
+		return nil
+	}
+	request.assignment = new(*old)
+	return nil
+}
+
+// among returns the record of the same place, or else of the place that the files were moved from.
+func (o origin) among(earlier []origin) (last origin, found bool) {
+	i := slices.IndexFunc(earlier, func(other origin) bool { return other.Place == o.Place })
+	if i < 0 {
+		i = slices.IndexFunc(earlier, func(other origin) bool { return other.Checksum == o.Checksum })
+	}
+	if i < 0 {
+		return origin{}, false
+	}
+	return earlier[i], true
+}

@@ -1,0 +1,60 @@
+package hub
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/classroom/lab"
+)
+
+// trialSize bounds the submissions that a correction is tried on, while the teacher waits.
+const trialSize = 8
+
+// tryCorrection returns an error if the checker of a fails on a submission that old grades. Rejecting the work for
+// another edition, as a lesson with new steps does, is not a failure.
+func (h *hub) tryCorrection(a, old *assignment) error {
+	grades, err := h.grades([]*assignment{old}, h.everyone()...)
+	if err != nil {
+		return err
+	}
+	for _, g := range trialSample(grades) {
+		_, file, err := h.file(g.counted)
+		if err != nil {
+			return err
+		}
+		after, err := a.grader.GradeEach(h.ctx, [][]byte{file}, gradingTimeout)
+		if err != nil {
+			return err
+		}
+		if failure := (&lab.Class{Handins: after}).Err(); failure == nil {
+			continue
+		}
+		before, err := old.grader.GradeEach(h.ctx, [][]byte{file}, gradingTimeout)
+		if err != nil {
+			return err
+		}
+		if before[0].Refused == "" {
+			return fmt.Errorf("%s was not replaced, because the new version cannot grade the work of %s: %s",
+				a.Name, g.person.Name, screen.Plain(after[0].Refused))
+		}
+	}
+	return nil
+}
+
+// trialSample spans the lowest score to the highest, because a query may fail only for missing or finished work.
+func trialSample(grades []grade) []grade {
+	grades = slices.DeleteFunc(grades, func(g grade) bool {
+		return g.counted.ID == 0 || g.counted.Graded && g.counted.Maximum == 0
+	})
+	if len(grades) <= trialSize {
+		return grades
+	}
+	slices.SortStableFunc(grades, func(a, b grade) int { return cmp.Compare(a.counted.Points, b.counted.Points) })
+	sample := make([]grade, trialSize)
+	for i := range sample {
+		sample[i] = grades[i*(len(grades)-1)/(trialSize-1)]
+	}
+	return sample
+}

@@ -1,0 +1,244 @@
+// Package hub implements kuberow class serve: the hub through which a class works in the browser.
+//
+//	browser ── HTTPS, WebSocket ── hub ── attach stream ── container: workspace ── exercise ── shell
+//	                                │
+//	                             class.db
+//
+// Each student has at most one container, for their current assignment (lifecycle.go). The hub copies its home
+// directory and submissions into one SQLite file (schema.sql), and grades them there (grader.go).
+//
+// Students control their browsers and their containers, and the hub trusts neither. It never unpacks or executes what
+// a container sends, and serves it as HTML only in the application tab's sandbox.
+package hub
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/walkthrough/classroom/hub/engine"
+	"kuberow/walkthrough/classroom/hub/web"
+)
+
+// Config describes a class.
+type Config struct {
+	engine.Config
+	File        string
+	Assign      []string // see parseAssignment
+	MaxStudents int
+	IdleTimeout time.Duration
+	Flags       Flags // to store for the next start
+
+	Schedule        string // the name of a built-in one, or a path; may be empty
+	Start, TimeZone string // of the Schedule
+
+	Exams         []string // labs to assign as exams
+	ExamMinutes   *int64   // the time limit of those that are not exams yet; may be nil
+	NewTeacherKey bool
+	Clock         func() time.Time // for due dates and the record; nil for the real one
+
+	UserHeader     string // names the user in the requests of TrustedProxies; may be empty
+	TrustedProxies []netip.Prefix
+
+	Listener net.Listener
+	TLS      *tls.Config // nil for plain HTTP
+	URL      *url.URL    // at which browsers reach the hub
+	Proxied  bool        // a reverse proxy on this machine sets X-Forwarded-For
+	Log      io.Writer
+}
+
+type hub struct {
+	Config
+	ctx     context.Context // ends at shutdown
+	db      *sqlx.DB
+	pool    *engine.Pool
+	id      string // distinguishes this class's containers
+	log     *log.Logger
+	guesses *guessLimiter
+
+	cookieSuffix string
+	counts       counting        // for new assignments
+	exams        []assignRequest // from the command line; they wait for the pool, which tries them
+	timetable    *timetable      // likewise, because it can have exams; nil if there is nothing to load
+
+	starting   chan struct{} // holds a value for each container that is starting
+	collecting chan struct{} // and for each student whose work is being collected
+	ungraded   chan struct{} // wakes the grader
+	histories  histories
+	workers    sync.WaitGroup
+
+	// The order of locking is roster, a student's life, recording, mu.
+	roster    sync.Mutex // serializes changes to people, keys and assignments
+	recording sync.Mutex // held from writing a record, assignment or request for help until memory has it too
+
+	mu          sync.Mutex // guards the fields below, and most of each student's
+	code        string
+	key         string // the teacher's
+	enrolling   bool
+	outage      string        // names the engines that do not respond
+	assignments []*assignment // in the order of their IDs; an element is replaced, never changed
+	weeks       []week        // of the schedule; replaced, never changed
+	students    []*student    // without the removed ones
+	assistants  []staff
+	strangers   []string            // see strangers.go
+	streams     map[net.Conn]string // see track
+}
+
+var errShuttingDown = problem{http.StatusServiceUnavailable, "the class is shutting down"}
+
+// An EngineError is a failure to prepare the engines, which may lie with any field of [engine.Config].
+type EngineError struct{ error }
+
+// Unwrap returns the cause.
+func (e EngineError) Unwrap() error { return e.error }
+
+// Serve runs a class until ctx is canceled. It then saves everyone's work and removes the containers.
+func Serve(ctx context.Context, c Config) (err error) {
+	if err := web.CheckTerminal(); err != nil {
+		return err
+	}
+	h, err := open(ctx, c)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, h.db.Close()) }()
+	if h.pool, err = engine.Open(ctx, c.Config, h.id, h.containers(), c.Log); err != nil {
+		return EngineError{err}
+	}
+	if err = h.assignWaiting(); err == nil {
+		err = h.storeFlags()
+	}
+	if err != nil {
+		return errors.Join(err, h.pool.Close(context.WithoutCancel(ctx), h.containers()))
+	}
+	// The workers log too, so the links come first. The listener already accepts connections.
+	h.log.Printf("students join at %s with the code %s", c.URL, h.code)
+	h.log.Printf("the teacher's page is %s (keep this link private)", h.staffLink(h.key))
+	var cancel context.CancelFunc
+	h.ctx, cancel = context.WithCancel(ctx)
+	h.workers.Go(h.runGrader)
+	h.workers.Go(h.watchEngines)
+	for _, s := range h.students {
+		h.workers.Go(func() { h.tend(s) })
+	}
+	server := &http.Server{
+		Handler: h.routes(), TLSConfig: c.TLS, ErrorLog: log.New(io.Discard, "", 0),
+		BaseContext:    func(net.Listener) context.Context { return h.ctx },
+		ConnContext:    withConnection,
+		MaxHeaderBytes: 32 << 10, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
+	}
+	context.AfterFunc(h.ctx, func() { _ = server.Close() })
+	if c.TLS != nil {
+		err = server.ServeTLS(c.Listener, "", "")
+	} else {
+		err = server.Serve(c.Listener)
+	}
+	cancel()
+	if errors.Is(err, http.ErrServerClosed) {
+		err = nil
+	}
+	return errors.Join(err, h.shutDown())
+}
+
+// open loads the class from its file, and adds the configured assignments, except for exams and the schedule.
+func open(ctx context.Context, c Config) (*hub, error) {
+	path, err := filepath.Abs(c.File)
+	if err != nil {
+		return nil, err
+	}
+	requests, err := c.assignRequests(ctx, filepath.Dir(path)) // first, so that a mistake creates no file
+	if err != nil {
+		return nil, err
+	}
+	timetable, err := c.readSchedule(ctx, filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
+	h := &hub{
+		Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0), guesses: newGuessLimiter(),
+		starting: make(chan struct{}, 4), collecting: make(chan struct{}, 8), ungraded: make(chan struct{}, 1),
+		streams: map[net.Conn]string{}, timetable: timetable,
+	}
+	if h.db, err = openStore(path); err != nil {
+		return nil, explainDamage(c.File, err)
+	}
+	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadAssistants(), h.loadWeeks()); err == nil {
+		err = h.loadClass(path)
+	}
+	if err == nil {
+		err = h.assignArguments(append(requests, h.scheduledSources()...))
+	}
+	if err != nil {
+		return nil, errors.Join(explainDamage(c.File, err), h.db.Close())
+	}
+	h.warnOfDamage()
+	return h, nil
+}
+
+func (h *hub) shutDown() error {
+	h.log.Print("saving the students' work")
+	h.roster.Lock() // no new worker starts after this
+	defer h.roster.Unlock()
+	h.workers.Wait()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	unsaved := h.containers()
+	err := h.pool.Close(ctx, unsaved)
+	if len(unsaved) > 0 {
+		err = errors.Join(err, fmt.Errorf("%d containers hold unsaved work and keep running; start the class again "+
+			"within two hours to recover it", len(unsaved)))
+	}
+	return err
+}
+
+func (h *hub) containers() (names []string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, s := range h.students {
+		if s.Container != "" {
+			names = append(names, s.Container)
+		}
+	}
+	return names
+}
+
+// find returns the first student that matches, or nil.
+func (h *hub) find(matches func(*student) bool) *student {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if i := slices.IndexFunc(h.students, matches); i >= 0 {
+		return h.students[i]
+	}
+	return nil
+}
+
+// student returns nil for an unknown or removed student.
+func (h *hub) student(id int64) *student {
+	return h.find(func(s *student) bool { return s.ID == id })
+}
+
+func (h *hub) everyone() []*student {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.students)
+}
+
+// locked runs f while it holds the hub's mutex.
+func (h *hub) locked(f func()) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	f()
+}

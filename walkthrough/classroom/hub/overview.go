@@ -1,0 +1,148 @@
+package hub
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"time"
+
+	"kuberow/walkthrough/classroom/hub/workspace"
+)
+
+// stuckAfter is how long a student may go without progress before the teacher's page points them out.
+const stuckAfter = 5 * time.Minute
+
+// state is how a student is doing. The teacher's page sorts by it.
+type state int
+
+const (
+	asking state = iota
+	stuck
+	working
+	away
+	done
+)
+
+func (s state) MarshalText() ([]byte, error) {
+	return []byte([]string{"help", "stuck", "working", "away", "done"}[s]), nil
+}
+
+// row is a student on the teacher's page. Durations are in seconds.
+type row struct {
+	workspace.Progress
+	ID         int64  `json:"id"`
+	Name       string `json:"name"`
+	Assignment int64  `json:"assignment"`
+	Practices  int64  `json:"practices"` // the lesson, if Assignment is its practice
+	State      state  `json:"state"`
+	Since      int64  `json:"since"` // the request for help, or else the last progress
+	Idle       int64  `json:"idle"`
+	Question   string `json:"question"`
+	Replies    int64  `json:"replies"`
+	Unread     int64  `json:"unread"` // of the replies
+	Seen       bool   `json:"seen"`   // otherwise Idle means nothing
+	Running    bool   `json:"running"`
+	Warning    string `json:"warning"`
+}
+
+// row needs the hub's mutex.
+func (s *student) row(now int64) row {
+	r := row{
+		Progress: s.status.Progress, ID: s.ID, Name: s.Name, Assignment: s.Assignment, State: working,
+		Since: now - s.advancedAt, Idle: now - s.ActiveAt, Question: s.Question, Running: s.run != nil, Warning: s.warning,
+		Seen: s.ActiveAt != 0,
+	}
+	if r.Steps == 0 && r.Checks == 0 { // a lab reports nothing until the student runs its check
+		r.Since = r.Idle
+	}
+	switch {
+	case s.HelpAt > 0:
+		r.State = asking
+		r.Since = now - s.HelpAt
+	case r.Solved:
+		r.State = done
+	case s.tabs == 0:
+		r.State = away
+	case s.Assignment != playgroundID && r.Since >= int64(stuckAfter.Seconds()):
+		r.State = stuck
+	}
+	return r
+}
+
+// sortRows puts first who has waited longest. The others are sorted by name, so that they do not jump around.
+func sortRows(rows []row) {
+	slices.SortFunc(rows, func(a, b row) int {
+		if a.State == b.State && a.State <= stuck && a.Since != b.Since {
+			return cmp.Compare(b.Since, a.Since)
+		}
+		return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Name, b.Name))
+	})
+}
+
+// overview is what the teacher's page shows.
+type overview struct {
+	URL         string        `json:"url"`
+	Code        string        `json:"code"`
+	Enrolling   bool          `json:"enrolling"`
+	Now         int64         `json:"now"`
+	Counts      counting      `json:"counts"`
+	You         *staff        `json:"you"`
+	Assistants  []staff       `json:"assistants"`
+	Assignments []*assignment `json:"assignments"`
+	Roster      []member      `json:"roster"`
+	Students    []row         `json:"students"`
+	Scores      []grade       `json:"scores"`      // with a submission or a teacher's score
+	Unsubmitted []grade       `json:"unsubmitted"` // the others that were started, extended or excused
+	Corrections []correction  `json:"corrections"`
+	Outage      string        `json:"outage"`
+	Strangers   []string      `json:"strangers"`
+
+	Groups []group           `json:"groups"`
+	Worth  map[int64]float64 `json:"worth"` // by assignment; see fullMarks
+}
+
+func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
+	o := overview{
+		URL: h.URL.String(), Now: h.now(), Counts: h.counts, You: h.staffOf(r),
+		Students: []row{}, Scores: []grade{}, Unsubmitted: []grade{},
+	}
+	h.locked(func() {
+		o.Code = h.code
+		o.Enrolling = h.enrolling
+		o.Assistants = h.assistants
+		o.Outage = h.outage
+		for _, s := range h.students {
+			o.Students = append(o.Students, s.row(time.Now().Unix()))
+		}
+	})
+	for i, r := range o.Students {
+		o.Students[i].Practices = h.assignment(r.Assignment).Practices
+	}
+	if err := h.countReplies(o.Students); err != nil {
+		return nil, err
+	}
+	sortRows(o.Students)
+	o.Assignments = append([]*assignment{h.assignment(playgroundID)}, h.graded()...)
+	grades, err := h.grades(o.Assignments[1:], h.everyone()...)
+	if err != nil {
+		return nil, err
+	}
+	o.Groups = h.groups(o.Assignments[1:])
+	o.Worth = map[int64]float64{}
+	for id, own := range byAssignment(grades) {
+		o.Worth[id] = h.assignment(id).fullMarks(own)
+	}
+	for _, g := range grades {
+		if g.hasEntry() {
+			o.Scores = append(o.Scores, g)
+		} else if g.Started || g.Extended || g.Excused {
+			o.Unsubmitted = append(o.Unsubmitted, g)
+		}
+	}
+	if o.Corrections, err = h.lastCorrections(); err != nil {
+		return nil, err
+	}
+	o.Roster, err = h.members()
+	o.Strangers = h.unknownLogins(o.Roster, h.userOf(r))
+	return o, err
+}

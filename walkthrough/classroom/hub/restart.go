@@ -1,0 +1,58 @@
+package hub
+
+import (
+	"crypto/rand"
+	"errors"
+	"time"
+
+	"kuberow/walkthrough/classroom/hub/workspace"
+)
+
+// seize locks s.life even if the container does not respond. A save that hangs, now or before release, is interrupted.
+func (h *hub) seize(s *student) (release func()) {
+	var r *run
+	h.locked(func() { r = s.run })
+	interrupt := time.AfterFunc(15*time.Second, func() {
+		if r != nil {
+			r.Close()
+		}
+	})
+	s.life.Lock()
+	return func() {
+		interrupt.Stop()
+		s.life.Unlock()
+	}
+}
+
+// restart replaces a container that may no longer respond. With erase, it also deletes the work.
+func (h *hub) restart(s *student, erase bool) error {
+	defer h.seize(s)()
+	open := h.phaseFor(s, s.Assignment) == opened
+	switch {
+	case erase && !open:
+		return errClosed
+	case erase && h.inExam(s):
+		return errors.New("an exam cannot be started over")
+	case erase:
+		return h.startOver(s)
+	case open && h.inExam(s):
+		// Returning to the last save would undo part of an exam's history.
+		if err := h.saveAttached(s); err != nil {
+			return err
+		}
+		return h.discard(s, interrupted)
+	}
+	return h.saveOrAbandon(s, interrupted)
+}
+
+// startOver needs s.life.
+func (h *hub) startOver(s *student) error {
+	if err := h.recordAids(s.ID, s.Assignment, workspace.Aid{ID: rand.Text(), Kind: workspace.Restart}); err != nil {
+		return err
+	}
+	if err := errors.Join(h.discard(s, interrupted), h.setSnapshot(s, s.Assignment, nil)); err != nil {
+		return err
+	}
+	_, err := h.db.Exec(`DELETE FROM work WHERE student = ? AND assignment = ?`, s.ID, s.Assignment)
+	return errors.Join(err, h.setAssignment(s, s.Assignment))
+}

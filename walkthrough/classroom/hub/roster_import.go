@@ -1,0 +1,175 @@
+package hub
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"kuberow/walkthrough/classroom/lab"
+	"kuberow/walkthrough/classroom/submission"
+)
+
+// rosterPlan is what importing a roster does. It never removes or renames anyone.
+type rosterPlan struct {
+	Added     []member `json:"added"`
+	Updated   []member `json:"updated"` // they get the file's accounts
+	Unchanged []member `json:"unchanged"`
+	Removed   []member `json:"removed"`  // they are in the file, and stay removed
+	Unlisted  []member `json:"unlisted"` // they are not in the file, and stay in the class
+
+	OtherNames []otherName `json:"otherNames"` // they are in one of the lists above too
+}
+
+// otherName is a student whom the file names differently.
+type otherName struct {
+	member
+	InFile string `json:"inFile"`
+}
+
+func (h *hub) importRoster(roster *lab.Roster, preview bool) (*rosterPlan, error) {
+	people, err := roster.People()
+	if err != nil {
+		return nil, err
+	}
+	formerNames := make([]string, len(people))
+	for i, p := range people {
+		formerNames[i] = norm.NFC.String(roster.FormerName(p))
+		if people[i], err = tidy(p); err != nil {
+			return nil, err
+		}
+	}
+	h.roster.Lock()
+	defer h.roster.Unlock()
+	existing, err := h.members()
+	if err != nil {
+		return nil, err
+	}
+	plan, err := planImport(people, formerNames, existing)
+	if err == nil {
+		err = h.checkRoom(len(plan.Added))
+	}
+	if err != nil || preview {
+		return plan, err
+	}
+	return plan, h.storeMembers(slices.Concat(plan.Updated, plan.Added))
+}
+
+// planImport also recognizes each person by the name under which an earlier release would have imported them.
+func planImport(people []lab.Person, formerNames []string, existing []member) (*rosterPlan, error) {
+	plan := new(rosterPlan)
+	listed := map[int64]lab.Person{} // by the ID of the member
+	for i, p := range people {
+		former := p
+		former.Name = formerNames[i]
+		matches := matchesOf(p, existing)
+		if len(matches) == 0 {
+			matches = matchesOf(former, existing)
+		}
+		if len(matches) == 0 {
+			m := member{Person: p}
+			m.Name = distinctName(p, people, existing)
+			err := cmp.Or(submission.CheckStudent(m.Name), m.checkDistinct(existing), m.checkDistinct(plan.Added))
+			if err != nil {
+				return nil, err
+			}
+			plan.Added = append(plan.Added, m)
+			continue
+		}
+		m := matches[0]
+		if len(matches) > 1 {
+			return nil, fmt.Errorf("the file's %s could be the student %s or %s; edit or remove one of them",
+				describe(p), describe(m.Person), describe(matches[1].Person))
+		}
+		if other, taken := listed[m.ID]; taken {
+			return nil, fmt.Errorf("the student %s could be the file's %s or %s; enter their email address or ID first",
+				m.Name, describe(other), describe(p))
+		}
+		// A number alone may be a row number, or come from another system.
+		sameName := p.IsCalled(m.Name) || p.IsCalled(m.plainName()) || describe(p) == m.Name || p.Name == p.Number
+		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName && !former.IsCalled(m.plainName()) {
+			return nil, fmt.Errorf("the file's %s has the ID of the student %s, but another name; correct one of them",
+				describe(p), describe(m.Person))
+		}
+		nameless := p.SignsInAs(p.Name)
+		if !sameName && !nameless {
+			plan.OtherNames = append(plan.OtherNames, otherName{m, p.Name})
+		}
+		listed[m.ID] = p
+		plan.merge(m, p)
+	}
+	for _, m := range existing {
+		if _, found := listed[m.ID]; !found && !m.Removed {
+			plan.Unlisted = append(plan.Unlisted, m)
+		}
+	}
+	return plan, nil
+}
+
+func (plan *rosterPlan) merge(m member, p lab.Person) {
+	merged := m
+	merged.Email = cmp.Or(p.Email, m.Email)
+	if hasAddedDomain := strings.HasPrefix(m.Login, p.Login+"@"); !hasAddedDomain { // as a proxy needs
+		merged.Login = cmp.Or(p.Login, m.Login)
+	}
+	merged.Number = cmp.Or(p.Number, m.Number)
+	switch {
+	case m.Removed:
+		plan.Removed = append(plan.Removed, m)
+	case merged == m:
+		plan.Unchanged = append(plan.Unchanged, m)
+	default:
+		plan.Updated = append(plan.Updated, merged)
+	}
+}
+
+// differ reports whether two accounts are both known, and not the same.
+func differ(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
+
+// matchesOf finds a person by an account, or else by name among those whose accounts do not contradict it.
+func matchesOf(p lab.Person, existing []member) []member {
+	var byAccount, byName, removed []member
+	for _, m := range existing {
+		switch {
+		case p.SharedAccount(m.Person) != "":
+			byAccount = append(byAccount, m)
+		case differ(p.Email, m.Email), differ(p.Login, m.Login), differ(p.Number, m.Number), !p.IsCalled(m.Name):
+		case m.Removed:
+			removed = []member{m}
+		default:
+			byName = append(byName, m)
+		}
+	}
+	switch {
+	case byAccount != nil:
+		return byAccount
+	case byName != nil:
+		return byName
+	}
+	return removed
+}
+
+// distinctName adds an account to a name that someone else has too.
+func distinctName(p lab.Person, people []lab.Person, existing []member) string {
+	inFile := func(other lab.Person) bool { return other != p && strings.EqualFold(other.Name, p.Name) }
+	inClass := func(m member) bool { return m.hasName(p.Name) }
+	if slices.ContainsFunc(people, inFile) || slices.ContainsFunc(existing, inClass) {
+		return describe(p)
+	}
+	return p.Name
+}
+
+// plainName undoes distinctName.
+func (m member) plainName() string {
+	name, _, _ := strings.Cut(m.Name, " (")
+	return name
+}
+
+func describe(p lab.Person) string {
+	if strings.Contains(p.Name, p.Account()) {
+		return p.Name
+	}
+	return fmt.Sprintf("%s (%s)", p.Name, p.Account())
+}

@@ -1,0 +1,182 @@
+package hub
+
+import (
+	"crypto/rand"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+
+	"kuberow/walkthrough/classroom/lab"
+)
+
+// addRosterRoutes adds those that decide who is in the class, or reveal a key.
+func (h *hub) addRosterRoutes(teacher staffRoutes) {
+	teacher.add("POST", "enrollment", h.setEnrollment)
+	teacher.add("POST", "roster", h.serveImport)
+	teacher.add("POST", "roster/columns", serveRosterColumns)
+	teacher.add("GET", "links.csv", h.exportLinks)
+	teacher.add("GET", "backup", h.serveBackup)
+	teacher.add("POST", "key", h.replaceTeacherKey)
+	teacher.add("POST", "code", h.replaceCode)
+
+	teacher.add("POST", "students", func(_ http.ResponseWriter, r *http.Request) (any, error) {
+		return nil, h.editMember(r, 0)
+	})
+	teacher.forStudent("POST", "edit", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+		return nil, h.editMember(r, s.ID)
+	})
+	teacher.forStudent("GET", "link", func(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+		return h.linkOf(s), nil
+	})
+	teacher.forStudent("POST", "key", h.replaceStudentKey)
+	teacher.forStudent("POST", "remove", func(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+		return nil, h.remove(s)
+	})
+	teacher.add("POST", "students/{id}/restore", func(_ http.ResponseWriter, r *http.Request) (any, error) {
+		return nil, h.restore(number(r.PathValue("id")))
+	})
+	teacher.add("POST", "students/{id}/delete", func(_ http.ResponseWriter, r *http.Request) (any, error) {
+		return nil, h.purge(number(r.PathValue("id")))
+	})
+	h.addAssistantRoutes(teacher)
+}
+
+func (h *hub) addAssistantRoutes(teacher staffRoutes) {
+	teacher.add("POST", "assistants", func(_ http.ResponseWriter, r *http.Request) (any, error) {
+		p, err := decode[lab.Person](r)
+		if err != nil {
+			return nil, err
+		}
+		h.roster.Lock()
+		defer h.roster.Unlock()
+		return h.addAssistant(p)
+	})
+	forAssistant := func(method, name string, serve func(*staff) (any, error)) {
+		teacher.add(method, "assistants/{id}/"+name, func(_ http.ResponseWriter, r *http.Request) (any, error) {
+			h.roster.Lock()
+			defer h.roster.Unlock()
+			s := h.findStaff(func(s staff) bool { return s.ID == number(r.PathValue("id")) })
+			if s == nil || s.isTeacher() {
+				return nil, errNotFound
+			}
+			return serve(s)
+		})
+	}
+	forAssistant("GET", "link", func(s *staff) (any, error) { return h.staffLink(s.Key), nil })
+	forAssistant("POST", "key", func(s *staff) (any, error) {
+		defer h.disconnect(s.Key)
+		key := rand.Text()
+		return h.staffLink(key), h.changeAssistants(`UPDATE assistant SET key = ? WHERE id = ?`, key, s.ID)
+	})
+	forAssistant("POST", "remove", func(s *staff) (any, error) {
+		defer h.disconnect(s.Key)
+		return nil, h.changeAssistants(`DELETE FROM assistant WHERE id = ?`, s.ID)
+	})
+}
+
+// requestedRoster reads the file in the body. A parameter such as email=3 chooses the column of a field.
+func requestedRoster(r *http.Request) (*lab.Roster, error) {
+	file, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, err
+	}
+	query := r.URL.Query()
+	chosen := map[lab.RosterField]int{}
+	for _, field := range lab.RosterFields() {
+		if text := query.Get(string(field)); text != "" {
+			if chosen[field], err = strconv.Atoi(text); err != nil {
+				return nil, fmt.Errorf("%s must be the number of a column, or 0 for none, got %q", field, text)
+			}
+		}
+	}
+	roster, err := lab.OpenRoster(file, query.Get("encoding"), chosen)
+	if err != nil {
+		return nil, rosterError(err)
+	}
+	return roster, nil
+}
+
+func rosterError(err error) error { return fmt.Errorf("the roster cannot be imported: %w", err) }
+
+// serveRosterColumns responds even if the rows cannot be imported, because other columns may be the fix.
+func serveRosterColumns(_ http.ResponseWriter, r *http.Request) (any, error) {
+	roster, err := requestedRoster(r)
+	if err != nil {
+		return nil, err
+	}
+	return roster.Columns(), nil
+}
+
+func (h *hub) serveImport(_ http.ResponseWriter, r *http.Request) (any, error) {
+	roster, err := requestedRoster(r)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := h.importRoster(roster, r.URL.Query().Has("preview"))
+	if err != nil {
+		return nil, rosterError(err)
+	}
+	return plan, nil
+}
+
+// editMember adds a student if id is 0.
+func (h *hub) editMember(r *http.Request, id int64) error {
+	p, err := decode[lab.Person](r)
+	if err != nil {
+		return err
+	}
+	h.roster.Lock()
+	defer h.roster.Unlock()
+	return h.putMember(member{Person: p, ID: id})
+}
+
+func (h *hub) setEnrollment(_ http.ResponseWriter, r *http.Request) (any, error) {
+	enrolling, err := decode[bool](r)
+	if err != nil {
+		return nil, err
+	}
+	h.roster.Lock()
+	defer h.roster.Unlock()
+	if _, err = h.db.Exec(`UPDATE class SET enrolling = ?`, enrolling); err == nil {
+		h.locked(func() { h.enrolling = enrolling })
+	}
+	return nil, err
+}
+
+func (h *hub) replaceStudentKey(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+	h.roster.Lock()
+	defer h.roster.Unlock()
+	key := rand.Text()
+	if _, err := h.db.Exec(`UPDATE student SET key = ? WHERE id = ?`, key, s.ID); err != nil {
+		return nil, err
+	}
+	defer h.disconnect(s.Key)
+	h.locked(func() { s.setKey(key) })
+	return h.linkOf(s), nil
+}
+
+// replaceTeacherKey keeps only the requesting browser signed in.
+func (h *hub) replaceTeacherKey(w http.ResponseWriter, r *http.Request) (any, error) {
+	h.roster.Lock()
+	defer h.roster.Unlock()
+	key := rand.Text()
+	if _, err := h.db.Exec(`UPDATE class SET teacher_key = ?`, key); err != nil {
+		return nil, err
+	}
+	defer h.disconnect(h.key)
+	h.locked(func() { h.key = key })
+	h.setKey(w, r, teacherRole, key, true)
+	return h.staffLink(key), nil
+}
+
+func (h *hub) replaceCode(http.ResponseWriter, *http.Request) (any, error) {
+	h.roster.Lock()
+	defer h.roster.Unlock()
+	code := newCode()
+	_, err := h.db.Exec(`UPDATE class SET code = ?`, code)
+	if err == nil {
+		h.locked(func() { h.code = code })
+	}
+	return code, err
+}

@@ -1,0 +1,64 @@
+package hub
+
+import "net/http"
+
+var errNotStaff = problem{http.StatusUnauthorized,
+	"open the teacher's link, which kuberow class serve prints, or your assistant's link"}
+
+// staffRoutes adds routes below /api/teacher/, and checks who requests them.
+type staffRoutes struct {
+	hub        *hub
+	mux        *http.ServeMux
+	assistants bool // may use them too
+}
+
+// handlerFor is a handler that gets what its path or cookie names.
+type handlerFor[T any] func(http.ResponseWriter, *http.Request, T) (any, error)
+
+func (routes staffRoutes) add(method, path string, serve handler) {
+	checked := func(w http.ResponseWriter, r *http.Request) (any, error) {
+		who := routes.hub.staffOf(r)
+		if user := routes.hub.userOf(r); who == nil && user != "" {
+			// A redirect to the provider can drop the fragment, which holds the key.
+			return nil, problem{errNotStaff.status, "you are signed in as " + user + "; if you are on the staff, now " +
+				errNotStaff.text + ", even if you opened it before signing in"}
+		}
+		if who == nil {
+			return nil, errNotStaff
+		}
+		if !who.isTeacher() && !routes.assistants {
+			return nil, problem{http.StatusForbidden, "only the teacher can do this"}
+		}
+		defer routes.hub.track(r, who.Key)()
+		return serve(w, r)
+	}
+	routes.mux.Handle(method+" /api/teacher/"+path, http.MaxBytesHandler(handler(checked), maxTeacherBytes))
+}
+
+func (routes staffRoutes) forStudent(method, name string, serve handlerFor[*student]) {
+	routes.add(method, "students/{id}/"+name, func(w http.ResponseWriter, r *http.Request) (any, error) {
+		if s := routes.hub.student(number(r.PathValue("id"))); s != nil {
+			return serve(w, r, s)
+		}
+		return nil, errNotFound
+	})
+}
+
+func (routes staffRoutes) forAssignment(method, name string, serve handlerFor[*assignment]) {
+	routes.add(method, "assignments/{id}/"+name, func(w http.ResponseWriter, r *http.Request) (any, error) {
+		if a := routes.hub.assignment(number(r.PathValue("id"))); a != nil && a.ID != playgroundID && !a.Deleted {
+			return serve(w, r, a)
+		}
+		return nil, errNotFound
+	})
+}
+
+func (routes staffRoutes) forGrade(method, name string, serve func(*http.Request, *student, *assignment) (any, error)) {
+	path := "students/{student}/" + name
+	routes.forAssignment(method, path, func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+		if s := routes.hub.student(number(r.PathValue("student"))); s != nil {
+			return serve(r, s, a)
+		}
+		return nil, errNotFound
+	})
+}

@@ -1,0 +1,177 @@
+package hub
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"io/fs"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+
+	"kuberow/walkthrough/classroom/hub/web"
+	"kuberow/walkthrough/classroom/hub/workspace"
+	"kuberow/walkthrough/inspect/webui"
+)
+
+const maxResponseBytes = 16 << 20 // of the JSON that is passed on from a container
+
+// studentRoute adds a route that never names a student: who is signed in decides whose container it reaches.
+func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, serve handlerFor[*student]) {
+	mux.Handle(pattern, http.MaxBytesHandler(handler(func(w http.ResponseWriter, r *http.Request) (any, error) {
+		s := h.studentOf(r)
+		if user := h.userOf(r); s == nil && user != "" {
+			return nil, h.rejectStranger(user)
+		}
+		done, err := admit(r, s)
+		if err != nil {
+			return nil, err
+		}
+		defer done()
+		defer h.track(r, h.currentKey(s))()
+		return serve(w, r, s)
+	}), maxBytes))
+}
+
+func (h *hub) addStudentRoutes(mux *http.ServeMux) {
+	route := func(pattern string, serve handlerFor[*student]) { h.studentRoute(mux, pattern, maxStudentBytes, serve) }
+	route("GET /api/me", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+		me := map[string]string{"name": h.nameOf(s), "link": h.linkOf(s), "user": h.userOf(r)}
+		h.locked(func() { me["ripple"] = "ripple/" + s.token + "/" })
+		return me, nil
+	})
+	route("POST /api/remember", func(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
+		remember, err := decode[bool](r)
+		if err == nil {
+			h.setKey(w, r, studentRole, h.currentKey(s), remember)
+		}
+		return nil, err
+	})
+	route("GET /api/grades", h.serveOwnGrades)
+	route("GET /api/view", h.serveView)
+	route("GET /api/assignments/{id}/files.zip", h.serveOwnFiles)
+	route("POST /api/start", h.startExam)
+	route("GET /api/socket", h.serveStudentSocket)
+	route("POST /api/practice", h.openPractice)
+	route("POST /api/open", h.openAssignment)
+	route("POST /api/restart", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+		form, err := decode[struct{ Erase bool }](r)
+		if err != nil {
+			return nil, err
+		}
+		return nil, h.restart(s, form.Erase)
+	})
+	route("POST /api/help", h.askForHelp)
+	route("GET /api/replies", h.serveReplies)
+	route("POST /api/replies/{id}/read", h.markAsRead)
+	forwarded := []string{"POST /api/action", "GET /api/files", "GET /api/file", "POST /api/file", "POST /api/draft"}
+	for _, pattern := range forwarded {
+		route(pattern, func(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
+			if r.Method == http.MethodPost {
+				h.touch(s)
+			}
+			return nil, h.forward(w, r, s, path.Base(r.URL.Path))
+		})
+	}
+}
+
+func (h *hub) linkOf(s *student) string { return h.URL.String() + "#" + h.currentKey(s) }
+
+// admit limits the rate and number of one student's requests. s may be nil.
+func admit(r *http.Request, s *student) (done func(), err error) {
+	if s == nil {
+		return nil, problem{http.StatusUnauthorized, "join the class first"}
+	}
+	select {
+	case s.slots <- struct{}{}:
+	default:
+		return nil, problem{http.StatusTooManyRequests, "too many requests; close some of this class's tabs"}
+	}
+	_ = s.requests.Wait(r.Context()) // fails only if the client is gone
+	return func() { <-s.slots }, nil
+}
+
+func (h *hub) openAssignment(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+	form, err := decode[struct{ Assignment int64 }](r)
+	if err != nil {
+		return nil, err
+	}
+	if a := h.assignment(form.Assignment); a == nil || h.phaseFor(s, a.ID) != opened {
+		return nil, errors.New("this assignment is not open")
+	}
+	s.life.Lock()
+	defer s.life.Unlock()
+	return nil, h.switchTo(s, form.Assignment)
+}
+
+// forward passes a request to the student's exercise. The response keeps none of the container's headers.
+func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route string) error {
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return err
+	}
+	var running *run
+	h.locked(func() { running = s.run })
+	if running == nil {
+		return problem{http.StatusServiceUnavailable, "your container is not running"}
+	}
+	if strings.HasPrefix(route, "page/") && h.assignment(running.assignment).Exam { // it reads the whole database
+		return problem{http.StatusForbidden, "an exam has no ripple"}
+	}
+	target := "/exercise/" + route + "?" + r.URL.Query().Encode()
+	if route != "page/feed" {
+		response, err := running.Call(r.Context(), r.Method, target, body, maxResponseBytes)
+		if err != nil {
+			return problem{http.StatusConflict, err.Error()}
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(response)
+		return nil
+	}
+	response, err := running.Do(r.Context(), r.Method, target, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }()
+	w.Header().Set("Content-Type", "text/event-stream")
+	w.Header().Set("X-Accel-Buffering", "no") // for nginx
+	_, _ = io.Copy(flusher{w}, workspace.Throttle(response.Body, workspace.MaxTerminalRate))
+	return nil
+}
+
+type flusher struct{ w http.ResponseWriter }
+
+func (f flusher) Write(p []byte) (int, error) {
+	n, err := f.w.Write(p)
+	return n, errors.Join(err, http.NewResponseController(f.w).Flush())
+}
+
+// rippleRoutes are those of the web UI that return JSON or events.
+var rippleRoutes = strings.Fields("feed ripple state row entry object podlogs sql")
+
+// serveRipple serves the web UI for a student's cluster: the hub's own files, and the container's data. Those scripts
+// were written for a server that they can trust, so they run in a sandbox, with an origin of their own and no cookies.
+func (h *hub) serveRipple(w http.ResponseWriter, r *http.Request) (any, error) {
+	s := h.find(func(s *student) bool { return equalSecrets(s.token, r.PathValue("token")) })
+	done, err := admit(r, s)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	defer h.track(r, h.currentKey(s))()
+	w.Header().Set("Content-Security-Policy", policy+"; frame-ancestors 'self'; sandbox allow-scripts allow-downloads")
+	w.Header().Set("Access-Control-Allow-Origin", "*")
+	switch name := r.PathValue("name"); {
+	case slices.Contains(rippleRoutes, name):
+		return nil, h.forward(w, r, s, "page/"+name)
+	case name == "page.css":
+		style, err := fs.ReadFile(webui.Files(), name)
+		w.Header().Set("Content-Type", "text/css; charset=utf-8")
+		_, _ = w.Write(append(style, web.RippleStyle...))
+		return nil, err
+	default:
+		http.ServeFileFS(w, r, webui.Files(), cmp.Or(name, "index.html"))
+		return nil, nil
+	}
+}

@@ -1,0 +1,164 @@
+package hub
+
+import (
+	"cmp"
+	"encoding/json"
+	"io"
+	"net/http"
+	"strconv"
+
+	"kuberow/walkthrough/classroom/exercise"
+)
+
+var errNotFound = problem{http.StatusNotFound, "not found; reload the page"}
+
+func (h *hub) addTeacherRoutes(mux *http.ServeMux) {
+	teacher := staffRoutes{hub: h, mux: mux}
+	h.addAssignmentRoutes(teacher)
+	h.addRosterRoutes(teacher)
+	anyStaff := staffRoutes{hub: h, mux: mux, assistants: true}
+	h.addHelpRoutes(anyStaff)
+	h.addGradeRoutes(anyStaff)
+}
+
+func (h *hub) addAssignmentRoutes(routes staffRoutes) {
+	routes.add("POST", "assignments", h.addAssignment)
+	routes.add("GET", "schedule", h.serveSchedule)
+	routes.add("POST", "schedule", h.receiveSchedule)
+	routes.forAssignment("POST", "open", func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+		open, err := decode[bool](r)
+		if err != nil {
+			return nil, err
+		}
+		return nil, h.setOpen(a.ID, open)
+	})
+	routes.forAssignment("POST", "delete", func(_ http.ResponseWriter, _ *http.Request, a *assignment) (any, error) {
+		return nil, h.deleteAssignment(a.ID)
+	})
+	routes.forAssignment("POST", "settings", func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+		form, err := decode[settingsForm](r)
+		if err != nil {
+			return nil, err
+		}
+		return nil, h.configure(a.ID, form)
+	})
+}
+
+func (h *hub) addHelpRoutes(routes staffRoutes) {
+	routes.add("GET", "class", h.serveOverview)
+	routes.add("GET", "catalog", catalog)
+	routes.add("GET", "histories/{id}/", h.histories.serve)
+	routes.add("POST", "histories/{id}/sql", h.histories.serve)
+	routes.forStudent("GET", "socket", h.serveTeacherSocket)
+	routes.forStudent("GET", "history", h.openHistory)
+	routes.forStudent("POST", "helped", func(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+		return nil, h.setHelp(s, false, "")
+	})
+	routes.forStudent("POST", "replies", h.receiveReply)
+	routes.forStudent("GET", "replies", h.serveReplies)
+}
+
+func (h *hub) addGradeRoutes(routes staffRoutes) {
+	routes.add("GET", "grades.csv", h.exportAll)
+	routes.add("POST", "gradebook", h.serveCourseGradebook)
+	routes.forStudent("POST", "extension", h.extendAll)
+	routes.forGrade("POST", "attempt", h.grantAttempt)
+	routes.forAssignment("GET", "grades.csv", h.exportAssignment)
+	routes.forAssignment("GET", "submissions.zip", h.serveSubmissions)
+	routes.forAssignment("GET", "files.zip", h.serveAllFiles)
+	routes.forAssignment("GET", "students/{student}/files.zip", h.serveStudentFiles)
+	routes.forAssignment("POST", "gradebook", h.serveGradebook)
+	routes.forGrade("GET", "grade", func(_ *http.Request, s *student, a *assignment) (any, error) {
+		return h.feedback(s, a)
+	})
+	routes.forGrade("POST", "retry", func(_ *http.Request, s *student, a *assignment) (any, error) {
+		return nil, h.retry(s, a)
+	})
+	routes.forGrade("POST", "extension", func(r *http.Request, s *student, a *assignment) (any, error) {
+		e, err := decode[extension](r)
+		if err != nil {
+			return nil, err
+		}
+		return nil, h.extend(s, a, e)
+	})
+	routes.forGrade("POST", "override", func(r *http.Request, s *student, a *assignment) (any, error) {
+		o, err := decode[overrideEdit](r)
+		if err != nil {
+			return nil, err
+		}
+		who := h.staffOf(r)
+		if who == nil { // the key was replaced during the request
+			return nil, errNotStaff
+		}
+		o.GradedBy = who.Name
+		return nil, h.setOverride(s, a, o)
+	})
+}
+
+func (h *hub) serveSubmissions(w http.ResponseWriter, _ *http.Request, a *assignment) (any, error) {
+	w.Header().Set("Content-Type", "application/zip")
+	return nil, h.writeSubmissions(a, w)
+}
+
+// number returns 0, which is no ID, for anything else.
+func number(text string) int64 {
+	n, _ := strconv.ParseInt(text, 10, 64)
+	return n
+}
+
+// catalog lists the built-in exercises, each as a name that addAssignment accepts and a title.
+func catalog(_ http.ResponseWriter, r *http.Request) (any, error) {
+	all, err := exercise.Catalog(r.Context())
+	var entries [][2]string
+	for _, e := range all {
+		entries = append(entries, [2]string{e.Name().ID, e.Title()})
+	}
+	return entries, err
+}
+
+// preview is an assignment that the teacher has yet to confirm.
+type preview struct {
+	*assignment
+	Replaces *assignment `json:"replaces"` // has its name; may be nil
+	Twin     *assignment `json:"twin"`     // has its title; may be nil
+}
+
+func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error) {
+	a, err := requestedAssignment(r)
+	if err != nil {
+		return nil, err
+	}
+	if r.URL.Query().Has("preview") {
+		a.settings = h.defaultSettings(a)
+		return preview{a, h.replacedBy(a), h.twinOf(a)}, nil
+	}
+	// The settings come with the assignment, so that it is not open in between. The page always sends them, and so
+	// does not reopen what it corrects.
+	given := r.URL.Query().Get("settings")
+	request := assignRequest{assignment: a, reopen: given == "", origin: origin{Checksum: a.checksum, Base: a.files}}
+	if err := json.Unmarshal([]byte(cmp.Or(given, "{}")), &request.form); err != nil {
+		return nil, err
+	}
+	warning, err := h.assign(request)
+	if warning == "" {
+		return nil, err
+	}
+	return map[string]string{"warning": warning}, err
+}
+
+// requestedAssignment returns the archive in the body, or else built-in work. It reads no file of this machine.
+func requestedAssignment(r *http.Request) (*assignment, error) {
+	source, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, err
+	}
+	text := r.URL.Query().Get("name")
+	if len(source) > 0 {
+		return fromArchive(r.Context(), text, source)
+	}
+	name, err := exercise.Parse(text)
+	if err != nil {
+		return nil, problem{http.StatusNotFound, err.Error()}
+	}
+	return builtIn(r.Context(), name)
+}

@@ -1,0 +1,99 @@
+package hub
+
+import (
+	"crypto/rand"
+	_ "embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib"
+
+	"kuberow/internal/base/dbfile"
+)
+
+//go:embed schema.sql
+var schema string
+
+//go:embed additions.sql
+var additions string
+
+//go:embed version2.sql
+var version2 string
+
+const applicationID, schemaVersion = 0x6b726363, 2
+
+// openStore opens or creates a class's file, and keeps other processes out of it until it is closed.
+// Statements run without a context, because canceling one could close the connection that holds the lock.
+func openStore(path string) (*sqlx.DB, error) {
+	if err := dbfile.Reserve(path); err != nil && !errors.Is(err, fs.ErrExist) {
+		return nil, err
+	}
+	if err := checkJournal(path); err != nil {
+		return nil, err
+	}
+	db, err := sqlx.Open("sqlite", dbfile.URI(path, "mode=rw&_txlock=exclusive&_pragma=locking_mode(exclusive)"+
+		"&_pragma=foreign_keys(1)&_pragma=synchronous(full)&_pragma=fullfsync(1)&_pragma=journal_size_limit(0)"))
+	if err != nil {
+		return nil, err
+	}
+	db.SetMaxOpenConns(1)
+	err = transact(db, func(tx *sqlx.Tx) error {
+		if err := initialize(tx); err != nil {
+			return err
+		}
+		_, err := tx.Exec(additions)
+		return err
+	})
+	if e, ok := errors.AsType[*sqlite.Error](err); ok && e.Code()&0xff == sqlite3.SQLITE_BUSY {
+		err = errors.New("another program is using it; stop that, or choose another --file")
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("open %s: %w", path, err), db.Close())
+	}
+	return db, nil
+}
+
+func initialize(tx *sqlx.Tx) error {
+	var file struct{ Application, Version, Objects int }
+	err := tx.Get(&file, `SELECT application_id AS application, user_version AS version,
+		(SELECT count(*) FROM sqlite_schema) AS objects FROM pragma_application_id, pragma_user_version`)
+	switch {
+	case err != nil:
+		return err
+	case file.Objects == 0:
+		if _, err = tx.Exec(schema + version2); err == nil {
+			_, err = tx.Exec(`INSERT INTO class (code, teacher_key, counts) VALUES (?, ?, ?)`,
+				newCode(), rand.Text(), countBest)
+		}
+		return err
+	case file.Application != applicationID:
+		return errors.New("it is not a class; choose another --file")
+	case file.Version > schemaVersion:
+		return errors.New("a newer kuberow wrote it")
+	case file.Version < 2:
+		_, err = tx.Exec(version2)
+	}
+	return err
+}
+
+func transact(db *sqlx.DB, f func(*sqlx.Tx) error) error {
+	tx, err := db.Beginx()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = tx.Rollback() }()
+	if err := f(tx); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+
+// newCode returns 39 random bits, without the letters that look like digits.
+func newCode() string {
+	code := strings.NewReplacer("I", "", "O", "").Replace(rand.Text() + rand.Text())
+	return code[:4] + "-" + code[4:8]
+}

@@ -1,0 +1,126 @@
+package hub
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"kuberow/walkthrough/classroom/hub/workspace"
+	"kuberow/walkthrough/classroom/lab"
+)
+
+// student is a row of its table, and the state of the student's container.
+type student struct {
+	ID       int64
+	WorkName string `db:"work_name"`
+
+	requests *rate.Limiter // from the student's browsers
+	slots    chan struct{} // holds a value for each of those in progress
+	starts   *rate.Limiter // of containers
+
+	packing sync.Mutex // held while the student's files are fetched, which can take a container
+	life    sync.Mutex // held while the container is started, saved or removed
+
+	// Guarded by the hub's mutex. Changing the first three also needs life.
+	Assignment int64
+	Container  string
+	run        *run // nil unless the hub is attached to Container
+
+	Name, Email, Login, Number string
+
+	Key       string
+	token     string            // in the address of the student's ripple, which cannot use cookies
+	RemovedAt int64             `db:"removed_at"`
+	records   map[int64]record  // by assignment
+	failures  map[int64]failure // likewise
+	movedFrom int64             // the assignment whose closing moved the student to the current one
+
+	Progress   []byte // as last saved
+	ActiveAt   int64  `db:"active_at"`
+	HelpAt     int64  `db:"help_at"`
+	Question   string
+	status     workspace.Status
+	advancedAt int64 // when a step or check was last completed
+	size       workspace.Size
+	unsaved    bool          // there was input since the last save
+	warning    string        // why saving or submitting failed
+	tabs       int           // open in the student's browsers
+	watchers   int           // open in the teacher's
+	changed    chan struct{} // closed and replaced when a browser should be updated
+}
+
+func (s *student) init() {
+	s.setKey(s.Key)
+	s.records = map[int64]record{}
+	s.failures = map[int64]failure{}
+	s.requests = rate.NewLimiter(100, 200)
+	s.slots = make(chan struct{}, 32)
+	s.starts = rate.NewLimiter(rate.Every(5*time.Second), 5)
+	s.changed = make(chan struct{})
+	s.advancedAt = time.Now().Unix()
+	s.size = workspace.Size{Cols: 80, Rows: 24}
+	_ = json.Unmarshal(s.Progress, &s.status.Progress) // the container reports it again
+}
+
+// setKey needs the hub's mutex, as do person and setPerson.
+func (s *student) setKey(key string) {
+	s.Key = key
+	s.token = fmt.Sprintf("%.16x", sha256.Sum256([]byte("ripple "+key)))
+}
+
+func (s *student) person() lab.Person {
+	return lab.Person{Name: s.Name, Email: s.Email, Login: s.Login, Number: s.Number}
+}
+
+func (s *student) setPerson(p lab.Person) {
+	s.Name = p.Name
+	s.Email = p.Email
+	s.Login = p.Login
+	s.Number = p.Number
+}
+
+func (h *hub) nameOf(s *student) (name string) {
+	h.locked(func() { name = s.Name })
+	return name
+}
+
+func (h *hub) currentKey(s *student) (key string) {
+	h.locked(func() { key = s.Key })
+	return key
+}
+
+// notify needs the hub's mutex.
+func (s *student) notify() {
+	close(s.changed)
+	s.changed = make(chan struct{})
+}
+
+// update changes a student and informs the browsers.
+func (h *hub) update(s *student, change func()) {
+	h.locked(func() {
+		change()
+		s.notify()
+	})
+}
+
+// touch records input.
+func (h *hub) touch(s *student) {
+	h.locked(func() {
+		s.ActiveAt = time.Now().Unix()
+		s.unsaved = true
+	})
+}
+
+func (h *hub) loadStudents() error {
+	err := h.db.Select(&h.students, `SELECT * FROM student WHERE removed_at = 0 ORDER BY id`)
+	for _, s := range h.students {
+		s.init()
+		err = errors.Join(err, h.loadRecords(s))
+	}
+	return err
+}

@@ -1,0 +1,111 @@
+package hub
+
+import (
+	"errors"
+	"net/http"
+
+	"kuberow/walkthrough/classroom/hub/workspace"
+)
+
+// view is what a student's page shows.
+type view struct {
+	Name        string           `json:"name"`
+	Assignments []*assignment    `json:"assignments"` // Open applies to this student
+	Assignment  int64            `json:"assignment"`
+	Submitted   map[int64]int64  `json:"submitted"` // when the student last submitted, by assignment
+	Status      workspace.Status `json:"status"`
+	Size        workspace.Size   `json:"size"`
+	Waiting     bool             `json:"waiting"` // for help
+	Replies     []reply          `json:"replies"` // the unread ones
+	Watched     bool             `json:"watched"`
+	Warning     string           `json:"warning"`
+	Exam        bool             `json:"exam"`
+	Grades      []grade          `json:"grades"`
+	MovedFrom   int64            `json:"movedFrom"`
+	Now         int64            `json:"now"`      // the browser's clock may be wrong
+	Recovery    *recovery        `json:"recovery"` // of the current assignment
+	Retry       bool             `json:"retry"`    // the engine failed to start the container
+	Running     bool             `json:"running"`  // the student has a container
+	Groups      []group          `json:"groups"`
+}
+
+func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
+	now := h.now()
+	var graded []*assignment
+	h.locked(func() {
+		v = view{
+			Name: s.Name, Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
+			Waiting: s.HelpAt > 0, Watched: s.watchers > 0, Warning: s.warning, MovedFrom: s.movedFrom, Now: now,
+			Running: s.Container != "",
+		}
+		for _, a := range h.assignments {
+			if a.Deleted && a.ID != s.Assignment {
+				continue
+			}
+			if a.grader != nil {
+				graded = append(graded, a)
+			}
+			own := *a
+			own.Open = a.phase(s.records[a.ID], now) == opened
+			v.Assignments = append(v.Assignments, &own)
+		}
+		changed = s.changed
+	})
+	v.Exam = h.assignment(v.Assignment).Exam
+	v.Groups = h.groups(graded)
+	for _, own := range v.Assignments {
+		if own.Practices != 0 {
+			own.Label = "Practice: " + h.contentOf(own).Label
+			own.Open = h.phaseFor(s, own.ID) == opened
+		}
+	}
+	grades, err := h.grades(graded, s)
+	recovered, unread := h.recoveries(`student = ?`, s.ID) // the playground has no grade
+	v.Recovery = recovered[pair{s.ID, v.Assignment}]
+	if err := errors.Join(err, unread); err != nil {
+		v.Warning = "your scores could not be read: " + err.Error()
+	}
+	if v.Replies, err = h.unreadReplies(s); err != nil {
+		v.Warning = "the replies to your questions could not be read: " + err.Error()
+	}
+	for i, g := range grades {
+		for _, one := range g.submissions {
+			earlierAttempt := graded[i].Exam && (!g.record.Started || one.ReceivedAt < g.record.StartedAt)
+			if !one.Collected && !earlierAttempt { // after an extension, collected work must not look finished
+				v.Submitted[g.Assignment] = one.ReceivedAt
+			}
+		}
+		if !graded[i].Released {
+			g = g.withheld()
+		}
+		v.Grades = append(v.Grades, g)
+	}
+	return v, changed
+}
+
+// serveView is for a page without a socket, as after its assignment has closed. It starts no container.
+func (h *hub) serveView(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+	v, _ := h.viewOf(s)
+	return v, nil
+}
+
+// serveOwnGrades returns the feedback that the teacher has released.
+func (h *hub) serveOwnGrades(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+	all := []feedback{}
+	for _, a := range h.graded() {
+		f, err := h.feedback(s, a)
+		if err != nil {
+			return nil, err
+		}
+		if !a.Released {
+			f = feedback{grade: f.withheld()}
+		}
+		f.Notes = nil                   // they are for the teacher
+		if n := len(f.Changes); n > 0 { // earlier scores may never have been released
+			f.Changes = f.Changes[n-1:]
+			f.Changes[0].Old = score{}
+		}
+		all = append(all, f)
+	}
+	return all, nil
+}

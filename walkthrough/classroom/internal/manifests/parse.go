@@ -1,0 +1,257 @@
+package manifests
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"kuberow/internal/base/lazyregexp"
+	"kuberow/walkthrough/classroom/internal/folder"
+)
+
+// Options are a lab's settings.
+type Options struct {
+	Folder    string // if set, only what is inside a folder of this name counts
+	Namespace string // for objects that name none; empty means default
+
+	// What the lab handed out is not the student's work.
+	Task     string
+	Starters [][]byte
+}
+
+// A Set is what Parse found in a submission.
+type Set struct {
+	Findings []Finding
+
+	options  Options
+	files    Files
+	objects  []Object
+	unlisted []Object        // in a kustomization's folder, but not used by it
+	rejected map[string]bool // by canonical form
+	graded   map[string]bool // the files that have objects, or that a kustomization reads
+	bypassed string          // a kustomization that lost its files, and so does not replace those next to it
+
+	inputs map[string][]string // the files that each kustomization reads
+
+	// What was not applied, and may explain a Lack.
+	drafts   []draft
+	texts    []text
+	unbuilt  []string // why a file, which may hold anything, could not be processed
+	taskCode []string
+}
+
+var (
+	dataExtensions = []string{".yaml", ".yml", ".json"}
+	// Files with these extensions are not applied even if they parse.
+	inertExtensions = []string{".md", ".sh", ".bak", ".old", ".orig", ".save", ".example", ".sample", ".disabled"}
+
+	// toolGroups have configuration files that look like objects.
+	toolGroups = lazyregexp.New(`^(kind\.(x-|sigs\.)k8s\.io|k3d\.io|eksctl\.io|skaffold|backstage\.io|` +
+		`(kubeadm|kops|audit|.*\.config)\.k8s\.io)/`)
+
+	kindField     = lazyregexp.New(`(?i)\bkind["']?\s*:\s*["']?(\w+)`)
+	metadataField = lazyregexp.New(`(?i)\bmetadata["']?\s*:`)
+	labSetting    = lazyregexp.New(`(?m)^manifests: true`)
+)
+
+// Parse finds the objects in a submission. It fails only if the submission exceeds a limit.
+// While it builds a kustomization, the whole process can neither find programs nor use the default HTTP client.
+func Parse(files Files, options Options) (*Set, error) {
+	s := &Set{options: options, files: files, rejected: map[string]bool{}, taskCode: codeOf(options.Task)}
+	for _, name := range slices.Sorted(maps.Keys(files.Unread)) {
+		s.report(Skipped, name, files.Unread[name].Error())
+		if s.inScope(name) {
+			s.unbuilt = append(s.unbuilt, name+" could not be read")
+		}
+	}
+	names := slices.Sorted(maps.Keys(files.Content))
+	used, failed := s.addKustomizations(names)
+	s.graded = maps.Clone(used)
+	if i := slices.IndexFunc(failed, s.lostItsFiles); i >= 0 {
+		s.bypassed = failed[i].name
+		s.unbuilt = append(s.unbuilt, s.bypassed+" needs files or folders that the upload lacks")
+	}
+	for _, name := range names {
+		if !used[name] {
+			s.addFile(name)
+		}
+	}
+	for _, b := range failed { // now that the other files are known
+		s.rejectKustomization(b)
+	}
+	if len(s.objects)+len(s.unlisted) > maxObjects {
+		return nil, fmt.Errorf("it exceeds the limit of %d objects", maxObjects)
+	}
+	return s, nil
+}
+
+// Empty reports whether the submission has no manifest, not even an invalid one.
+func (s *Set) Empty() bool {
+	rejected := slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Type == Rejected })
+	return len(s.objects)+len(s.unlisted) == 0 && !rejected
+}
+
+func (s *Set) report(kind, subject, message string) {
+	s.Findings = append(s.Findings, NewFinding(kind, subject, message))
+}
+
+// inScope looks for the lab's folder at any depth, because archives add folders around a repository.
+func (s *Set) inScope(name string) bool {
+	folder := strings.Trim(path.Clean("/"+s.options.Folder), "/")
+	return folder == "" || strings.Contains(strings.ToLower("/"+name), strings.ToLower("/"+folder+"/"))
+}
+
+// enclosing returns the nearest file with one of the given names in the folders around a file, or "".
+func (s *Set) enclosing(file string, names ...string) string {
+	for file != path.Dir(file) {
+		file = path.Dir(file)
+		for _, name := range names {
+			if _, found := s.files.Content[path.Join(file, name)]; found {
+				return path.Join(file, name)
+			}
+		}
+	}
+	return ""
+}
+
+// exclusion returns why a file is not part of the answer, or "".
+func (s *Set) exclusion(name string) string {
+	if !s.inScope(name) {
+		return "outside the folder " + s.options.Folder
+	}
+	lab := s.enclosing(name, "lab.yaml")
+	if path.Dir(lab) != "." && labSetting().Match(s.files.Content[lab]) { // a copy for the student's CI
+		return "part of the lab"
+	}
+	return ""
+}
+
+func resemblesManifest(text []byte) bool {
+	text = withoutNULs(text)
+	return metadataField().Match(text) && kindField().Match(text)
+}
+
+func (s *Set) isStarter(name string) bool {
+	isSame := func(starter []byte) bool { return bytes.Equal(starter, s.files.Content[name]) }
+	return slices.ContainsFunc(s.options.Starters, isSame)
+}
+
+func (s *Set) addFile(name string) {
+	isData := hasExtension(name, dataExtensions)
+	text := decodeText(s.files.Content[name])
+	if reason := s.exclusion(name); reason != "" {
+		if isData {
+			s.report(Skipped, name, reason)
+		}
+		if !s.inScope(name) { // an earlier assignment may have left objects in the student's cluster
+			s.addText(name, text, true)
+		}
+		return
+	}
+	hasVersion := bytes.Contains(withoutNULs(text), []byte("apiVersion"))
+	chart := s.enclosing(name, "Chart.yaml")
+	switch {
+	case chart != "" && strings.HasPrefix(name, path.Join(path.Dir(chart), "templates")+"/"):
+		s.addTemplate(name, path.Dir(chart), text)
+		return
+	case !isData && (!hasVersion || !resemblesManifest(text)):
+	case !hasVersion && !bytes.Contains(text, []byte("kind")):
+		s.report(Skipped, name, "not a manifest")
+	case hasExtension(name, inertExtensions) || folder.IsLeftover(name, nil):
+		s.report(Skipped, name, "documents, scripts, examples and backups are not applied")
+	default:
+		text = s.addDocuments(name, text, isData)
+	}
+	if chart == "" || !isData { // a chart's values matter only to its templates
+		s.addText(name, text, false)
+	}
+}
+
+func (s *Set) addTemplate(name, chart string, text []byte) {
+	if resemblesManifest(text) {
+		s.report(Skipped, name, "a Helm template; render the chart first")
+	}
+	for _, document := range separator().Split(string(text), -1) {
+		s.addDraft(draft{file: name, chart: chart}, []byte(document))
+	}
+}
+
+// addDocuments returns the documents that are not meant as objects.
+func (s *Set) addDocuments(name string, text []byte, isData bool) (rest []byte) {
+	if separatorWithCR().Match(text) {
+		s.report(Skipped, name, "kubectl cannot split documents whose lines end in CR alone; save it with LF or CRLF")
+	}
+	var objects []Object
+	for _, d := range documents(text) {
+		switch {
+		case d.err == nil:
+			found := s.objectsIn(name, d.value)
+			objects = append(objects, found...)
+			fields, _ := d.value.(map[string]any)
+			if found == nil && fields["metadata"] == nil {
+				rest = append(rest, d.text...)
+			}
+		case !resemblesManifest(d.text):
+			s.report(Skipped, name, "not a manifest: "+d.err.Error())
+			rest = append(rest, d.text...)
+		case bytes.Contains(d.text, []byte("{{")):
+			s.report(Skipped, name, "a template, or invalid: "+d.err.Error())
+			s.addDraft(draft{file: name}, d.text)
+			if !kindLine().Match(d.text) { // the objects are nested, as in a playbook
+				rest = append(rest, d.text...)
+			}
+		case isData:
+			s.report(Rejected, name, d.err.Error())
+			s.addDraft(draft{file: name, invalid: !brokenByVariables(d.text)}, d.text)
+		default:
+			s.report(Skipped, name, "not a YAML or JSON file")
+			rest = append(rest, d.text...)
+		}
+	}
+	kustomization := s.enclosing(name, kustomizationNames...)
+	if kustomization != "" && kustomization != s.bypassed && s.inScope(kustomization) {
+		s.unlisted = append(s.unlisted, objects...)
+		if len(objects) > 0 {
+			s.report(Skipped, name, "not in the output of "+kustomization)
+		}
+		return rest
+	}
+	if objects != nil {
+		s.graded[name] = true
+	}
+	s.objects = append(s.objects, objects...)
+	return rest
+}
+
+// objectsIn returns the object that a document defines, or the items of a list.
+func (s *Set) objectsIn(name string, value any) (objects []Object) {
+	fields, _ := value.(map[string]any)
+	u := &unstructured.Unstructured{Object: fields}
+	_, hasMetadata := fields["metadata"]
+	hasVersion := u.GetAPIVersion() != ""
+	hasKind := u.GetKind() != ""
+	items, hasItems := fields["items"].([]any)
+	switch {
+	case toolGroups().MatchString(u.GetAPIVersion()) || u.GetKind() == "Config" && !hasMetadata:
+		s.report(Skipped, name, "a tool's configuration ("+u.GetAPIVersion()+" "+u.GetKind()+")")
+	case hasItems && strings.HasSuffix(u.GetKind(), "List"):
+		for _, item := range items {
+			objects = append(objects, s.objectsIn(name, item)...)
+		}
+	case hasVersion && hasKind:
+		return []Object{s.newObject(name, u)}
+	case hasMetadata && hasKind:
+		s.report(Rejected, name, "apiVersion not set")
+		s.drafts = append(s.drafts, draft{file: name, kind: u.GetKind(), name: u.GetName(), invalid: true})
+	case hasMetadata && hasVersion:
+		s.report(Rejected, name, "kind not set")
+	default:
+		s.report(Skipped, name, "not a manifest")
+	}
+	return objects
+}

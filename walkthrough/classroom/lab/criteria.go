@@ -1,0 +1,118 @@
+package lab
+
+// The criteria of lab.yaml: who gets them, and how each becomes a result. Package criteria compares the objects.
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/walkthrough/classroom/internal/criteria"
+	"kuberow/walkthrough/classroom/internal/manifests"
+	"kuberow/walkthrough/classroom/play"
+	"kuberow/walkthrough/classroom/submission"
+)
+
+func (l *Lab) parseCriteria() (err error) {
+	if l.Criteria == nil {
+		return nil
+	}
+	options := criteria.Options{Manifests: l.Manifests, Namespace: l.Namespace, CheckCommand: checkCommand}
+	if l.criteria, err = criteria.Parse(l.files["lab.yaml"], options); err != nil {
+		return err
+	}
+	for word, source := range l.Names {
+		if source.Query != "" && !l.Manifests && mentions(l.criteria, word) {
+			return fmt.Errorf("criteria cannot use the name %s, because the grader runs no query for a name", word)
+		}
+	}
+	return nil
+}
+
+// checkCommand rejects what no student's work could make succeed, such as an unknown flag.
+func checkCommand(line string) error {
+	words, err := play.Words(line)
+	if err != nil || words[0] == "edit" || words[0] == "write" {
+		return err
+	}
+	return play.Confine(words)
+}
+
+func mentions(some []criteria.Criterion, word string) bool {
+	text, _ := json.Marshal(some) // they were read from YAML
+	return len(some) > 0 && has(string(text), word)
+}
+
+// CanGrade reports whether this is a teacher's copy that has criteria or a grading query. A packed lab cannot grade,
+// because it may lack some of them.
+func (l *Lab) CanGrade() bool { return l.files["grade.sql"] != nil || l.criteria != nil && !l.Handout }
+
+func (l *Lab) requireGrader() error {
+	if l.CanGrade() {
+		return nil
+	}
+	return errors.New(l.Name + " has no grade.sql; use the teacher's copy, because a packed lab omits it")
+}
+
+// HasHiddenCriteria reports whether lab.yaml has a criterion that students must not see.
+func (l *Lab) HasHiddenCriteria() bool { return slices.ContainsFunc(l.criteria, isHidden) }
+
+func isHidden(c criteria.Criterion) bool { return c.Hidden }
+
+// checkCriteria returns those that students get.
+func (l *Lab) checkCriteria() []criteria.Criterion {
+	if visible := slices.DeleteFunc(slices.Clone(l.criteria), isHidden); l.Check && len(visible) > 0 {
+		return visible
+	}
+	return nil
+}
+
+func (a *attempt) resultOf(c criteria.Criterion, seen criteria.Observation) Result {
+	r := Result{Criterion: c.Name, Hint: a.names.Replace(c.Hint)}
+	r.Passed, r.Seen, r.Details = criteria.Combine(seen)
+	r.setWorth(c.Points)
+	if title := a.names.Replace(c.Name); title != c.Name {
+		r.Title = title
+	}
+	if common := a.words.Replace(r.Seen); common != r.Seen {
+		r.CommonSeen = common
+	}
+	return r
+}
+
+// judgeSubmitted judges the criteria in a submitted cluster. doubt is the first [criteria.Outcome.Doubt].
+func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Result, doubt, err error) {
+	nowhere := func(*criteria.Object, criteria.Difference) manifests.Location { return manifests.Location{} }
+	for _, c := range a.criteria {
+		outcome, err := c.Expect.With(a.names.Replace).Judge(ctx, db)
+		if err != nil {
+			return nil, nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
+		}
+		results = append(results, a.resultOf(c, outcome.Observation(nowhere)))
+		doubt = cmp.Or(doubt, outcome.Doubt)
+	}
+	return results, doubt, nil
+}
+
+// withQuery appends the rows of grade.sql, if the lab has one, to the results of its criteria.
+func (a *attempt) withQuery(ctx context.Context, db *sqlx.DB, results []Result) ([]Result, error) {
+	if a.files["grade.sql"] == nil {
+		return results, nil
+	}
+	rows, err := a.grade(ctx, db)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		if slices.ContainsFunc(a.criteria, func(c criteria.Criterion) bool { return c.Name == row.Criterion }) {
+			const reason = "both lab.yaml and the query have the criterion %q"
+			return nil, fmt.Errorf(submission.CheckerFailed+reason, row.Criterion)
+		}
+	}
+	return append(results, rows...), nil
+}

@@ -1,0 +1,227 @@
+package lab
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+
+	"kuberow/internal/base/process"
+	"kuberow/walkthrough/classroom/internal/manifests"
+	"kuberow/walkthrough/classroom/manifestgrade"
+	"kuberow/walkthrough/classroom/submission"
+)
+
+// Grading a class: a process for each hand-in (judge.go), as many at a time as there are cores. Whatever one can do to us, the next is graded.
+
+// Class is what came out for all.
+type Class struct {
+	Lab     string     `json:"lab"`
+	Handins []Handin   `json:"handins"`
+	Copies  [][]string `json:"copies,omitempty"` // students who handed in the same cluster
+
+	Skipped []Skipped `json:"skipped,omitempty"`
+
+	doubtedImages []string
+	hidden        []string // the criteria that the student must not see until grades are published
+	onlyChecked   []Result // of the student's check, under titles that the grade lacks
+}
+
+// Grade grades the submissions in a file, folder or archive, each within a time limit.
+// It calls progress after each one. Use [Class.Err] to learn whether the checker worked.
+func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progress func(done, all int)) (*Class, error) {
+	if l.Manifests {
+		return l.gradeManifests(ctx, manifests.Roster{}, path, each, progress)
+	}
+	dir, err := os.MkdirTemp("", "kuberow-lab-")
+	if err != nil {
+		return nil, fmt.Errorf("create a temporary directory: %w", err)
+	}
+	defer os.RemoveAll(dir)
+	uploads, skipped, err := collect(ctx, path, dir)
+	if err != nil {
+		return nil, err
+	}
+	verdicts, err := l.gradeAll(ctx, dir, uploads, each, progress)
+	if err != nil {
+		return nil, err
+	}
+	class := &Class{Lab: l.Name, Skipped: skipped}
+	class.addLatest(verdicts)
+	class.agree()
+	class.findCopies()
+	class.annotate(true)
+	return class, nil
+}
+
+// gradeFile grades one submission, and fails if that gives no results.
+func (l *Lab) gradeFile(ctx context.Context, path string) ([]Result, error) {
+	class, err := l.Grade(ctx, path, time.Minute, func(int, int) {})
+	if err != nil {
+		return nil, err
+	}
+	if reason := class.Handins[0].Refused; reason != "" {
+		return nil, errors.New(plain(reason, 0))
+	}
+	return class.Handins[0].Results, nil
+}
+
+// Err returns an error if the checker failed or exceeded a limit. An invalid submission is not an error.
+func (c *Class) Err() error {
+	var reasons []string
+	for _, h := range c.Handins {
+		for _, prefix := range []string{submission.CheckerFailed, timedOut, outOfMemory} {
+			if strings.HasPrefix(h.Refused, prefix) {
+				reasons = append(reasons, h.Refused)
+			}
+		}
+	}
+	if reasons == nil {
+		return nil
+	}
+	return fmt.Errorf("could not grade %s: %s", plural(float64(len(reasons)), "submission"), plain(reasons[0], 0))
+}
+
+// gradeAll keeps its temporary files in dir.
+func (l *Lab) gradeAll(
+	ctx context.Context, dir string, uploads []upload, each time.Duration, progress func(done, all int),
+) ([]verdict, error) {
+	if err := l.requireGrader(); err != nil && l.rubric == nil {
+		return nil, err
+	}
+	empty := filepath.Join(dir, "empty.db")
+	if err := makeEmpty(ctx, empty); err != nil {
+		return nil, err
+	}
+	return judgeAll(ctx, len(uploads), progress, func(i int) verdict {
+		u, scratch := uploads[i], filepath.Join(dir, fmt.Sprint(i, ".db"))
+		defer os.Remove(scratch) // a class may fill a disk
+		v := judged(ctx, each, &task{
+			Lab: l.Name, Files: l.files, Checking: l.checking, Rubric: l.rubric,
+			Handin: u.path, Scratch: scratch, Empty: empty,
+		})
+		h := &v.Handin
+		h.Student, h.File, h.Uploader = cmp.Or(h.Student, u.uploader.Name, studentOf(u.source)), u.source, u.uploader
+		return v
+	})
+}
+
+// judgeAll collects n verdicts on all cores, and reports its progress.
+func judgeAll(ctx context.Context, n int, progress func(done, all int), judge func(i int) verdict) ([]verdict, error) {
+	verdicts := make([]verdict, n)
+	var mu sync.Mutex // guards done
+	done := 0
+	abreast(n, func(i int) {
+		verdicts[i] = judge(i)
+		mu.Lock()
+		defer mu.Unlock()
+		if done++; ctx.Err() == nil {
+			progress(done, n)
+		}
+	})
+	return verdicts, ctx.Err()
+}
+
+// abreast does n things, as many at a time as there are cores.
+func abreast(n int, do func(i int)) {
+	turns := make(chan struct{}, runtime.GOMAXPROCS(0))
+	var work sync.WaitGroup
+	for i := range n {
+		work.Go(func() {
+			turns <- struct{}{}
+			defer func() { <-turns }()
+			do(i)
+		})
+	}
+	work.Wait()
+}
+
+// judged gives the verdict of a process, or says why there is none.
+func judged(ctx context.Context, each time.Duration, t *task) (v verdict) {
+	h := &v.Handin
+	var say, wrong bytes.Buffer
+	err := func() error {
+		self, err := os.Executable()
+		if err != nil {
+			return err
+		}
+		text, err := json.Marshal(t)
+		if err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(ctx, each)
+		defer cancel()
+		cmd := exec.Command(self, JudgeCommand...)
+		cmd.Stdin = bytes.NewReader(text)
+		cmd.Stdout = &say
+		cmd.Stderr = &wrong
+		return errors.Join(process.Run(ctx, cmd, process.Options{}), ctx.Err())
+	}()
+	ended := new(exec.ExitError)
+	last, unreadable := lastVerdict(&say)
+	switch {
+	case unreadable == nil: // even if the process then exceeded a limit
+		return last
+	case errors.Is(err, context.DeadlineExceeded):
+		h.Refused = fmt.Sprintf(timedOut+" after %s; increase --timeout", each)
+	case errors.As(err, &ended) && ended.ExitCode() == outOfRoom:
+		h.Refused = fmt.Sprintf(outOfMemory+"; the limit is %d MB", maxMemory>>20)
+	case errors.As(err, &ended) && ended.ExitCode() == manifestgrade.ExitTooManyPods:
+		h.Refused = fmt.Sprintf("it exceeds the limit of %d pods", manifestgrade.MaxPods)
+	case err != nil:
+		first, _, _ := strings.Cut(wrong.String(), "\n")
+		h.Refused = submission.CheckerFailed + said(cmp.Or(first, err.Error()))
+	default:
+		h.Refused = submission.CheckerFailed + unreadable.Error()
+	}
+	return v
+}
+
+// lastVerdict returns the last complete one. A process may write its points before it has finished the feedback.
+func lastVerdict(output io.Reader) (last verdict, err error) {
+	decoder := json.NewDecoder(output)
+	if err := decoder.Decode(&last); err != nil {
+		return verdict{}, err
+	}
+	if final := new(verdict); decoder.Decode(final) == nil {
+		last = *final
+	}
+	return last, nil
+}
+
+// JudgeCommand is how this program is told to call Judge.
+var JudgeCommand = []string{"lab", "judge"}
+
+// agree keeps the table one. What is asked may depend on a history, and so on whoever made one up: what most were asked counts, or else the longer list.
+func (c *Class) agree() {
+	asked := func(h *Handin) string {
+		var b strings.Builder
+		for _, r := range h.Results {
+			fmt.Fprintln(&b, r.worth(), r.Criterion)
+		}
+		return b.String()
+	}
+	times, most := map[string]int{}, ""
+	for i := range c.Handins {
+		if a := asked(&c.Handins[i]); a != "" {
+			if times[a]++; times[a] > times[most] || times[a] == times[most] && len(a) > len(most) {
+				most = a
+			}
+		}
+	}
+	for i := range c.Handins {
+		if h := &c.Handins[i]; h.Refused == "" && asked(h) != most {
+			h.Results, h.Points, h.Refused = nil, 0, submission.CheckerFailed+"grade.sql returned different criteria, or a different order, than for the other submissions"
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package lab
+
+// A hosted class receives submissions one by one, and knows whose they are. These are the steps of Grade and of the
+// exports that it needs separately.
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"kuberow/walkthrough/classroom/internal/lms"
+	"kuberow/walkthrough/classroom/submission"
+)
+
+type (
+	// Person is a student of a roster.
+	Person = lms.Person
+	// Roster is a file that lists students.
+	Roster = lms.Roster
+	// RosterField is a part of a [Person] that one column of a [Roster] holds.
+	RosterField = lms.Field
+	// Score is what [Gradebook.Enter] enters for one student.
+	Score = lms.Score
+)
+
+// RosterFields returns the fields for which [OpenRoster] accepts a column.
+func RosterFields() []RosterField { return lms.Fields() }
+
+// OpenRoster reads the students of a gradebook, and takes some fields from chosen columns. Columns count from 1, and
+// 0 means none. codePage, such as "Windows 1252", applies unless the file is Unicode.
+func OpenRoster(file []byte, codePage string, chosen map[RosterField]int) (*Roster, error) {
+	return lms.OpenRoster(file, codePage, chosen)
+}
+
+// GradeEach returns one outcome per file, in order. They keep their Marks, for [Class.Compare].
+func (l *Lab) GradeEach(ctx context.Context, files [][]byte, each time.Duration) ([]Handin, error) {
+	dir, err := os.MkdirTemp("", "kuberow-lab-")
+	if err != nil {
+		return nil, fmt.Errorf("create a temporary directory: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	uploads := make([]upload, len(files))
+	for i, file := range files {
+		uploads[i].path = filepath.Join(dir, fmt.Sprint(i, submission.Suffix))
+		if err := os.WriteFile(uploads[i].path, file, 0o600); err != nil {
+			return nil, err
+		}
+	}
+	verdicts, err := l.gradeAll(ctx, dir, uploads, each, func(int, int) {})
+	handins := make([]Handin, len(verdicts))
+	for i, v := range verdicts {
+		handins[i] = v.Handin
+	}
+	return handins, err
+}
+
+// Compare finds the copies among outcomes of [Lab.GradeEach], and rejects those whose criteria differ from the rest.
+func (c *Class) Compare() {
+	c.agree()
+	c.findCopies()
+}
+
+// Cell joins texts for a CSV file, so that a spreadsheet does not take them for a formula.
+func Cell(texts ...string) string { return cell(texts...) }

@@ -1,0 +1,279 @@
+package lab
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/archive"
+	"kuberow/internal/base/version"
+	"kuberow/server"
+	"kuberow/walkthrough/classroom/internal/manifests"
+	"kuberow/walkthrough/classroom/manifestgrade"
+	"kuberow/walkthrough/classroom/play"
+)
+
+// A lab with "manifests: true" is answered with files. Its setup runs once, here. Each submission then gets a process
+// of its own (judge.go), in which package manifestgrade applies it to a copy of that cluster.
+
+// ManifestTimeout is the default time limit for one student's manifests.
+const ManifestTimeout = 2 * time.Minute
+
+// ErrManifests is returned for an attempt to start or host a lab that is answered with manifests.
+var ErrManifests = errors.New("this lab is answered with manifests, and has no cluster to work in; " +
+	"use kuberow lab check LAB FOLDER, or kuberow lab grade LAB FOLDER")
+
+var errNotManifests = errors.New("this lab is not answered with a folder: its lab.yaml lacks \"manifests: true\"")
+
+// checkManifestSettings rejects the settings that would have no effect.
+func (l *Lab) checkManifestSettings() error {
+	switch {
+	case !l.Manifests && (l.Steps != nil || l.Folder != "" || l.Namespace != ""):
+		return errors.New("steps, folder and namespace require \"manifests: true\"")
+	case !l.Manifests:
+		return nil
+	case l.Members > 1 || l.SystemPods || l.PracticeMinutes > 0 || l.PodSimulation == server.SimulateReady:
+		return errors.New("manifests cannot be combined with members, systemPods, practiceMinutes or " +
+			"\"podSimulation: ready\"")
+	case len(l.wordLists()) > 0:
+		return errors.New("with manifests, each entry of names must be a query, because all students get the same task")
+	}
+	return manifestgrade.CheckSteps(l.Steps)
+}
+
+// GradeOne is Grade for a path that is known to hold one student's work, whatever its folders look like.
+// The result is meant for that student, so it also records which criteria the students' check omits.
+func (l *Lab) GradeOne(ctx context.Context, path string, limit time.Duration) (*Class, error) {
+	class, err := l.gradeOne(ctx, path, limit, false)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range l.criteria {
+		if c.Hidden {
+			class.hidden = append(class.hidden, c.Name)
+		}
+	}
+	if !l.OffersCheck() || !l.gradesMoreThanCheck() || len(class.Handins) != 1 {
+		return class, nil
+	}
+	checked, err := l.checker().gradeOne(ctx, path, limit, false)
+	if err != nil {
+		return nil, err
+	}
+	class.hideAllBut(&checked.Handins[0])
+	return class, nil
+}
+
+func (l *Lab) gradeOne(ctx context.Context, path string, limit time.Duration, own bool) (*Class, error) {
+	if !l.Manifests {
+		return l.Grade(ctx, path, limit, func(int, int) {})
+	}
+	if _, err := os.Stat(archive.ExistingPart(path)); err != nil {
+		return nil, err
+	}
+	tasks := []manifestgrade.Task{{Submission: manifests.One(path), Own: own}}
+	return l.gradeTasks(ctx, tasks, limit, func(int, int) {})
+}
+
+// CheckFolder grades a student's own manifests with the check that the lab offers, or else as the teacher does.
+func (l *Lab) CheckFolder(ctx context.Context, path string) (*Handin, error) {
+	switch {
+	case !l.Manifests:
+		return nil, errNotManifests
+	case l.OffersCheck():
+		l = l.checker()
+	case !l.CanGrade():
+		return nil, errors.New("this lab offers no check; compare your work with its task.md")
+	}
+	class, err := l.gradeOne(ctx, path, ManifestTimeout, true)
+	if err != nil {
+		return nil, err
+	}
+	return &class.Handins[0], nil
+}
+
+// GradeFor is Grade for the students of a gradebook, which may be nil. Their names identify a folder as a class.
+func (l *Lab) GradeFor(
+	ctx context.Context, g *Gradebook, path string, each time.Duration, progress func(done, all int),
+) (*Class, error) {
+	if g == nil || !l.Manifests {
+		return l.Grade(ctx, path, each, progress)
+	}
+	return l.gradeManifests(ctx, manifests.Roster{Gradebook: g.book}, path, each, progress)
+}
+
+func (l *Lab) gradeManifests(
+	ctx context.Context, roster manifests.Roster, path string, each time.Duration, progress func(done, all int),
+) (*Class, error) {
+	found, others, err := roster.Find(ctx, path, "")
+	if err != nil {
+		return nil, fmt.Errorf("find submissions: %w", err)
+	}
+	tasks := make([]manifestgrade.Task, len(found))
+	for i, s := range found {
+		tasks[i].Submission = s
+	}
+	class, err := l.gradeTasks(ctx, tasks, each, progress)
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range others {
+		class.Skipped = append(class.Skipped, Skipped{File: file, Reason: "not a student's folder, archive or upload"})
+	}
+	// Names cannot tell one student's parts from a class. A roster, an account, a clone or a complete answer can.
+	isStudent := func(h Handin) bool { return h.Passed() || h.Uploader.ID != "" || exists(filepath.Join(h.File, ".git")) }
+	if len(found) > 1 && roster.Matches(found...) < 2 && !slices.ContainsFunc(class.Handins, isStudent) {
+		for i := range class.Handins {
+			class.Handins[i].Notes = append(class.Handins[i].Notes, separateFolders)
+		}
+	}
+	return class, nil
+}
+
+const separateFolders = "graded as separate students; if these folders are one student's work, add a README next to them"
+
+func (l *Lab) gradeTasks(
+	ctx context.Context, tasks []manifestgrade.Task, each time.Duration, progress func(done, all int),
+) (*Class, error) {
+	verdicts, err := l.runManifestTasks(ctx, tasks, each, progress)
+	if err != nil {
+		return nil, err
+	}
+	class := &Class{Lab: l.Name, doubtedImages: doubtedImages(verdicts)}
+	grader := fmt.Sprintf("kuberow %s, lab digest %s", version.String(), l.Digest())
+	for i, v := range verdicts {
+		v.Handin.File = tasks[i].Submission.Source()
+		v.Handin.Uploader = tasks[i].Submission.Uploader
+		v.Handin.Grader = grader
+		class.Handins = append(class.Handins, v.Handin)
+	}
+	class.agree()
+	class.annotate(false)
+	return class, nil
+}
+
+func (l *Lab) runManifestTasks(
+	ctx context.Context, tasks []manifestgrade.Task, each time.Duration, progress func(done, all int),
+) ([]verdict, error) {
+	if err := l.requireGrader(); err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("", "kuberow-lab-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	start, err := l.setUpOnce(ctx, filepath.Join(dir, "setup"))
+	if err != nil {
+		return nil, fmt.Errorf("set up lab %s: %w", l.Name, err)
+	}
+	return judgeAll(ctx, len(tasks), progress, func(i int) verdict {
+		t := tasks[i]
+		t.Start = start
+		t.Dir = filepath.Join(dir, fmt.Sprint(i))
+		defer func() { _ = os.RemoveAll(t.Dir) }()
+		v := judged(ctx, each, &task{Lab: l.Name, Files: l.files, Checking: l.checking, Manifests: &t})
+		v.Handin.Student = t.Submission.Student
+		return v
+	})
+}
+
+// setUpOnce runs the lab's setup, and returns the path of the resulting database.
+func (l *Lab) setUpOnce(ctx context.Context, dir string) (string, error) {
+	restricted := *l
+	restricted.restricted = true
+	return l.forManifests().SetUp(ctx, dir, func(d *play.Desk) error {
+		return restricted.attempt("", d.Databases()...).setUp(ctx, d, typeWithoutWaiting)
+	})
+}
+
+func typeWithoutWaiting(ctx context.Context, d *play.Desk, line string) error {
+	words, err := play.Words(line)
+	if err != nil {
+		return err
+	}
+	return typeLine(ctx, d, manifestgrade.WithoutWaiting(words))
+}
+
+// forManifests describes the lab to package manifestgrade. Such a lab has no word lists, so no result has a Title.
+func (l *Lab) forManifests() *manifestgrade.Lab {
+	starters := l.starterFiles()
+	parsing := manifests.Options{Folder: l.Folder, Namespace: l.Namespace, Task: string(l.files["task.md"])}
+	for _, name := range starters {
+		parsing.Starters = append(parsing.Starters, l.files[name])
+	}
+	return &manifestgrade.Lab{
+		Name: l.Name, Parsing: parsing, Images: l.Images, Names: l.Names, Steps: l.Steps, Criteria: l.criteria,
+		Query:     string(l.files["grade.sql"]),
+		WithFiles: func(d *play.Desk, do func() error) error { return l.attempt("").within(d, starters, do) },
+		RunQuery: func(ctx context.Context, db *sqlx.DB) (results []manifestgrade.Result, err error) {
+			rows, err := l.attempt("").withQuery(ctx, db, nil)
+			for _, r := range rows {
+				results = append(results, manifestgrade.Result{
+					Criterion: r.Criterion, Points: r.worth(), Passed: r.Passed, Seen: r.Seen, Hint: r.Hint,
+				})
+			}
+			return results, err
+		},
+	}
+}
+
+// judgeManifests is the work of one student's process. It writes a first verdict as soon as the points are final.
+func (l *Lab) judgeManifests(ctx context.Context, t *manifestgrade.Task, v *verdict) error {
+	// The process is short-lived, so it collects garbage rarely, until it nears its memory limit.
+	debug.SetGCPercent(400)
+	debug.SetMemoryLimit(maxMemory * 3 / 4)
+	report, err := t.Grade(ctx, l.forManifests(), func(early manifestgrade.Report) error {
+		v.setReport(early)
+		return json.NewEncoder(v.out).Encode(v)
+	})
+	v.setReport(report)
+	return err
+}
+
+func (v *verdict) setReport(report manifestgrade.Report) {
+	v.Handin = Handin{Findings: report.Findings, Notes: report.Notes}
+	for _, r := range report.Results {
+		result := Result{
+			Criterion: r.Criterion, Passed: r.Passed, Seen: r.Seen, Details: r.Details, Hint: r.Hint, Review: r.Review,
+		}
+		result.setWorth(r.Points)
+		v.Handin.Results = append(v.Handin.Results, result)
+	}
+	v.Steps = report.Steps
+	v.OtherPorts = report.OtherPorts
+	v.setDoubt(report.Doubt)
+}
+
+// InspectManifests is [Inspect] for the cluster in which a student's manifests are graded.
+func (l *Lab) InspectManifests(ctx context.Context, from string, use func(*play.Desk, string) error) error {
+	if !l.Manifests {
+		return errNotManifests
+	}
+	if !l.CanGrade() {
+		l = l.checker()
+	}
+	return inspect(ctx, use, func(data string) (string, error) {
+		s, err := manifests.Containing(ctx, from, "")
+		if err != nil {
+			return "", err
+		}
+		task := manifestgrade.Task{Submission: s, Keep: filepath.Join(data, "cluster.db")}
+		verdicts, err := l.runManifestTasks(ctx, []manifestgrade.Task{task}, ManifestTimeout, func(int, int) {})
+		if err != nil {
+			return "", err
+		}
+		if reason := verdicts[0].Handin.Refused; reason != "" {
+			return "", fmt.Errorf("open %s: %s", from, plain(reason, 0))
+		}
+		return fmt.Sprintf("%s, with the manifests of %s and after the lab's steps.", l.Name, plain(s.Student, 64)), nil
+	})
+}

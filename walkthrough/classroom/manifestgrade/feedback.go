@@ -1,0 +1,155 @@
+package manifestgrade
+
+// What the feedback reports once the points and marks are final. Nothing here can change them.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/server"
+	"kuberow/walkthrough/classroom/internal/manifests"
+	"kuberow/walkthrough/classroom/play"
+	"kuberow/walkthrough/inspect/diagnose"
+)
+
+// explain adds the findings that do not depend on a failed criterion.
+func (t *planTrial) explain(ctx context.Context, l *Lab) error {
+	db, err := openForGrading(ctx, databaseIn(t.dir))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }()
+	r := &review{planTrial: t, lab: l, db: db}
+	r.reportFailedSteps()
+	if err := r.reportHostPaths(ctx); err != nil {
+		return err
+	}
+	if !t.diagnosed {
+		if err := r.diagnose(ctx); err != nil {
+			return err
+		}
+	}
+	if err := r.reportBlockedWorkloads(ctx); err != nil {
+		return err
+	}
+	if err := r.reportUnreadyTargets(ctx); err != nil {
+		return err
+	}
+	var seconds int
+	if err := db.GetContext(ctx, &seconds, probeTimeSQL); err != nil || seconds == 0 {
+		return err
+	}
+	_, err = t.replay(ctx, l, func(_ *planTrial, d *play.Desk) error {
+		if err := server.Advance(d.Cluster(), min(time.Duration(seconds)*time.Second, maxProbeTime)); err != nil {
+			return err
+		}
+		return t.reportFailedProbes(ctx, d.Database())
+	})
+	return err
+}
+
+func (t *planTrial) report(kind, subject, message string) {
+	t.findings = append(t.findings, manifests.NewFinding(kind, subject, message))
+}
+
+// reportFailedSteps reports the steps that only prepare for others. One with a name may be meant to fail.
+func (r *review) reportFailedSteps() {
+	for i, s := range r.steps[:len(r.lab.Steps)] {
+		isRead := slices.ContainsFunc(r.results, func(result Result) bool { return r.reads(result, i) })
+		prepares := s.Name == "" || !isRead && slices.ContainsFunc(r.results, isFailed)
+		if s.Status != 0 && prepares {
+			r.report(manifests.Failing, "the step `"+s.quoted+"`", fmt.Sprintf("status %d: %s", s.Status, s.Output))
+		}
+	}
+}
+
+// hostPathsSQL finds the volumes whose path a kubelet does not create. For a pod's own, the simulator has an event.
+const hostPathsSQL = `
+	SELECT name, coalesce('hostPath ' || (json ->> '$.spec.hostPath.path'),
+		'local path ' || (json ->> '$.spec.local.path')) AS path
+	FROM all_objects
+	WHERE resource = 'persistentvolumes' AND key IN (` + createdSQL + `)
+		AND (json ->> '$.spec.hostPath.type' NOT IN ('', 'DirectoryOrCreate', 'FileOrCreate')
+			OR json -> '$.spec.local' IS NOT NULL)`
+
+func (r *review) reportHostPaths(ctx context.Context) error {
+	var volumes []struct{ Name, Path string }
+	if err := r.db.SelectContext(ctx, &volumes, hostPathsSQL); err != nil {
+		return err
+	}
+	for _, v := range volumes {
+		r.report(manifests.Assumed, "PersistentVolume "+v.Name,
+			"its "+v.Path+" exists on the node; a kubelet does not create it, and starts no pod without it")
+	}
+	return nil
+}
+
+// reportBlockedWorkloads lists the other workloads of each cause, which diagnose reports only once.
+func (r *review) reportBlockedWorkloads(ctx context.Context) error {
+	const rootsSQL = `SELECT key FROM all_objects WHERE json -> '$.metadata.ownerReferences' IS NULL`
+	var roots []string
+	if err := r.db.SelectContext(ctx, &roots, rootsSQL); err != nil {
+		return err
+	}
+	for _, f := range r.causes {
+		for _, s := range f.Affects {
+			if manifests.IsWorkload(s.Kind) && slices.Contains(roots, s.Key) {
+				title := diagnose.Finding{Symptom: s}.Title()
+				r.report(manifests.Failing, title, "It has the same cause as "+f.Object()+".")
+			}
+		}
+	}
+	return nil
+}
+
+// maxProbeTime is on the cluster's clock.
+const maxProbeTime = 15 * time.Minute
+
+// probedSQL finds the student's containers that have started, and have a liveness probe.
+const probedSQL = `
+	SELECT pod.key, pod.uid, pod.namespace, pod.name AS pod, container, c.json -> 'livenessProbe' AS probe,
+		coalesce(pod.json ->> '$.metadata.ownerReferences[0].uid', pod.uid) AS owner
+	FROM container_specs AS c JOIN all_objects AS pod USING (key)
+	WHERE c.kind = 'Pod' AND probe IS NOT NULL AND pod.json ->> '$.status.phase' = 'Running'
+		AND pod.key IN (` + createdSQL + `)`
+
+// probeTimeSQL returns the seconds within which each of those probes can restart its container.
+const probeTimeSQL = `
+	SELECT coalesce(max(coalesce(probe ->> 'initialDelaySeconds', 0)
+		+ (probe ->> 'failureThreshold' + 1) * max(probe ->> 'periodSeconds', probe ->> 'timeoutSeconds')), 0)
+	FROM (` + probedSQL + `)`
+
+// failedProbesSQL has one row for all replicas of a container.
+const failedProbesSQL = `
+	SELECT min(p.pod) AS name, p.key, p.namespace, container, trim(failure.message, char(10)) AS message,
+		json_remove(coalesce(probe -> 'httpGet', probe -> 'tcpSocket', probe -> 'exec', probe -> 'grpc'),
+			'$.scheme') AS probe
+	FROM (` + probedSQL + `) AS p JOIN object_events AS kill USING (uid) JOIN object_events AS failure USING (uid)
+	WHERE kill.subobject LIKE '%{' || container || '}' AND kill.message LIKE '% failed liveness probe%'
+		AND failure.subobject = kill.subobject AND failure.message GLOB 'Liveness probe*'
+	GROUP BY owner, container`
+
+// reportFailedProbes reports a probe after its first restart. For diagnose, that is not yet a crash loop.
+func (t *planTrial) reportFailedProbes(ctx context.Context, db *sqlx.DB) error {
+	var failures []struct{ Key, Namespace, Name, Container, Probe, Message string }
+	if err := db.SelectContext(ctx, &failures, failedProbesSQL); err != nil {
+		return err
+	}
+	for _, f := range failures {
+		isPod := func(s diagnose.Symptom) bool { return s.Key == f.Key }
+		isDiagnosed := slices.ContainsFunc(t.causes, func(cause diagnose.Finding) bool {
+			return cause.Rule != "probe" && isOfProgram(cause) &&
+				(isPod(cause.Symptom) || slices.ContainsFunc(cause.Affects, isPod))
+		})
+		if !isDiagnosed {
+			pod := diagnose.Symptom{Kind: "Pod", Namespace: f.Namespace, Name: f.Name, Symptom: "restarts"}
+			t.report(manifests.Failing, diagnose.Finding{Symptom: pod}.Title(), fmt.Sprintf(
+				"Container %s is restarted, because its livenessProbe %s fails. %s", f.Container, f.Probe, f.Message))
+		}
+	}
+	return nil
+}

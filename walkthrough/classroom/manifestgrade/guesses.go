@@ -1,0 +1,63 @@
+package manifestgrade
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"kuberow/internal/model/imagemodel"
+)
+
+// betweenSteps is the step of a guess that was made while no step ran.
+const betweenSteps = -1
+
+// maxGuesses bounds each step's share of a guessLog, which a submission's pods can flood.
+const maxGuesses = 2000
+
+// A guessLog collects the distinct guesses of the simulator by step. Since the clock stands still during a step,
+// what happens then is the step's doing.
+type guessLog struct {
+	mu     sync.Mutex
+	step   int
+	byStep map[int][]imagemodel.Guess
+
+	full *guessLog // of the run that also had the hidden criteria's commands, if there was one
+}
+
+func newGuessLog() *guessLog {
+	return &guessLog{step: betweenSteps, byStep: map[int][]imagemodel.Guess{}}
+}
+
+func (l *guessLog) enter(step int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.step = step
+}
+
+func (l *guessLog) add(g imagemodel.Guess) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if earlier := l.byStep[l.step]; len(earlier) < maxGuesses && !slices.Contains(earlier, g) {
+		l.byStep[l.step] = append(earlier, g)
+	}
+}
+
+// during returns the guesses of a step. The cluster must have stopped.
+func (l *guessLog) during(step int) []imagemodel.Guess {
+	if l.full != nil && step != betweenSteps {
+		return l.full.during(step)
+	}
+	return slices.Clone(l.byStep[step])
+}
+
+// where returns the guesses of some kinds, whenever they were made, apart from hidden criteria.
+func (l *guessLog) where(kinds ...imagemodel.GuessKind) (guesses []imagemodel.Guess) {
+	for _, step := range slices.Sorted(maps.Keys(l.byStep)) {
+		for _, g := range l.byStep[step] {
+			if slices.Contains(kinds, g.Kind) {
+				guesses = append(guesses, g)
+			}
+		}
+	}
+	return guesses
+}

@@ -1,0 +1,67 @@
+package manifestgrade
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/screen"
+	"kuberow/internal/model/imagemodel"
+	"kuberow/walkthrough/classroom/internal/criteria"
+	"kuberow/walkthrough/classroom/internal/manifests"
+	"kuberow/walkthrough/classroom/play"
+)
+
+// Lab is the part of a lab that decides how manifests are graded. All students get the same one.
+type Lab struct {
+	Name     string
+	Parsing  manifests.Options
+	Images   imagemodel.Descriptions
+	Names    play.Names // each is a query
+	Steps    []Step
+	Criteria []criteria.Criterion
+	Query    string // grade.sql, if any; the marks follow from the steps and objects that it mentions
+
+	// RunQuery returns the rows of Query, or none if the lab has no query.
+	RunQuery func(context.Context, *sqlx.DB) ([]Result, error)
+	// WithFiles calls do while the lab's starter files are in the desk's directory.
+	WithFiles func(d *play.Desk, do func() error) error
+}
+
+func (l *Lab) hidesCommands() bool {
+	return slices.ContainsFunc(l.Criteria, func(c criteria.Criterion) bool { return c.Hidden && c.Run != nil })
+}
+
+// criterionOf returns nil for a row of the query.
+func (l *Lab) criterionOf(r Result) *criteria.Criterion {
+	if i := slices.IndexFunc(l.Criteria, func(c criteria.Criterion) bool { return c.Name == r.Criterion }); i >= 0 {
+		return &l.Criteria[i]
+	}
+	return nil
+}
+
+// Result is the outcome of a criterion of lab.yaml, or a row of the query.
+type Result struct {
+	Criterion string
+	Points    float64 // what it is worth, even if it failed
+	Passed    bool
+	Seen      string
+	Details   string // Seen as several lines, with their places in the manifests
+	Hint      string
+	Review    string // why the teacher should check the result
+}
+
+// scoreOf rounds the sum, so that the error of binary fractions cannot decide between two trials.
+func scoreOf(results []Result) (score float64) {
+	for _, r := range results {
+		if r.Passed {
+			score += r.Points
+		}
+	}
+	return math.Round(score*1e4) / 1e4
+}
+
+// excerpt shortens a text whose length a submission controls.
+func excerpt(text string) string { return screen.Cut(text, 300) }

@@ -1,0 +1,161 @@
+package manifestgrade
+
+// The criteria of lab.yaml are judged while the cluster runs, so that each sees what the earlier ones did.
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kuberow/internal/base/fielddiff"
+	"kuberow/internal/base/lazyregexp"
+	"kuberow/walkthrough/classroom/internal/criteria"
+	"kuberow/walkthrough/classroom/internal/manifests"
+	"kuberow/walkthrough/classroom/play"
+	"kuberow/walkthrough/internal/cmdline"
+)
+
+// judgeCriteria judges either the visible criteria or the hidden ones. Each result keeps its place in lab.yaml.
+func (t *planTrial) judgeCriteria(ctx context.Context, l *Lab, d *play.Desk, hidden bool) error {
+	for i, c := range l.Criteria {
+		if c.Hidden != hidden {
+			continue
+		}
+		var parts []criteria.Observation
+		first := len(t.steps)
+		for _, line := range c.Run {
+			if err := t.runStep(ctx, l, d, Step{Run: line}, c.Name); err != nil {
+				return fmt.Errorf("criterion %q: %w", c.Name, err)
+			}
+		}
+		if c.Run != nil {
+			parts = append(parts, t.observeCommands(c, t.steps[first:]))
+		}
+		if c.Expect != nil {
+			seen, err := t.observeObjects(ctx, l, d, c.Expect)
+			if err != nil {
+				return err
+			}
+			parts = append(parts, seen)
+		}
+		r := Result{Criterion: c.Name, Points: c.Points, Hint: c.Hint}
+		r.Passed, r.Seen, r.Details = criteria.Combine(parts...)
+		t.results[i] = r
+	}
+	return nil
+}
+
+// defaultedContainer is kubectl's note about its choice, whose names must not count as the command's output.
+var defaultedContainer = lazyregexp.New(`^Defaulted container .*(\n|$)`)
+
+func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult) criteria.Observation {
+	var output string
+	for i, s := range commands {
+		output = defaultedContainer().ReplaceAllString(s.Output, "")
+		isLast := i == len(commands)-1
+		mustFail := isLast && c.Fails
+		var problem string
+		switch {
+		case s.Status != 0 && !mustFail:
+			problem = fmt.Sprintf("failed with status %d", s.Status)
+		case s.Status == 0 && mustFail:
+			problem = "succeeded, but should fail"
+		case isLast && !criteria.HasWords(output, c.Output):
+			problem = fmt.Sprintf("did not print %q", c.Output)
+		default:
+			continue
+		}
+		heading := []criteria.Line{{Text: "`" + excerpt(s.quoted) + "` " + problem + ":"}}
+		lines := slices.Concat(heading, outputLines(output), t.bindingLines(s))
+		return criteria.Observation{Failed: true, Lines: lines}
+	}
+	return criteria.Observation{Lines: []criteria.Line{{Text: excerpt(strings.Join(strings.Fields(output), " "))}}}
+}
+
+// bindingLines lists the student's bindings that name the user as whom a command ran.
+func (t *planTrial) bindingLines(s StepResult) (lines []criteria.Line) {
+	words, _ := play.Words(s.quoted) // it has run
+	command, _ := cmdline.Parse(words)
+	for _, o := range t.applied {
+		if role := o.RoleFor(command.Flags["as"]); role != "" {
+			place := o.Locate(fielddiff.Path{{Name: "roleRef"}}, nil).Place
+			lines = append(lines, criteria.Line{Place: place, Text: o.Ref() + " gives this user " + role})
+		}
+	}
+	return lines[:min(len(lines), criteria.MaxDifferences)]
+}
+
+// outputLines keeps the start of a long output, and its end, where an error would be.
+func outputLines(output string) (lines []criteria.Line) {
+	const kept = 4
+	for line := range strings.Lines(cmp.Or(output, "(no output)")) {
+		if line := strings.TrimSpace(line); line != "" {
+			lines = append(lines, criteria.Line{Text: excerpt(line)})
+		}
+	}
+	if len(lines) > 2*kept+1 {
+		return slices.Replace(lines, kept, len(lines)-kept, criteria.Line{Text: "…"})
+	}
+	return lines
+}
+
+func (t *planTrial) observeObjects(
+	ctx context.Context, l *Lab, d *play.Desk, e *criteria.Expectation,
+) (criteria.Observation, error) {
+	names := l.Names.Choose("", d.Databases()...)
+	e = e.With(func(text string) string { return names.ReplaceContext(ctx, text) })
+	outcome, err := e.Judge(ctx, d.Database())
+	if err := cmp.Or(names.Err(), err); err != nil {
+		return criteria.Observation{}, err
+	}
+	t.doubt = cmp.Or(t.doubt, outcome.Doubt)
+	isFound := outcome.Object != nil && outcome.Object.Name == e.Name()
+	if rejected, found := t.rejected(e); found && !outcome.Passed && !isFound {
+		line := criteria.Line{Place: rejected.Locate(nil, nil).Place, Text: rejected.Ref() + " was rejected."}
+		return criteria.Observation{Failed: true, Lines: []criteria.Line{line}}, nil
+	}
+	return outcome.Observation(t.locate), nil
+}
+
+// rejected returns the definition of an expected object that the server did not accept.
+func (t *planTrial) rejected(e *criteria.Expectation) (manifests.Object, bool) {
+	applied := func(kind string) bool {
+		return slices.ContainsFunc(t.applied, func(o manifests.Object) bool { return o.GetKind() == kind })
+	}
+	for _, r := range t.rejections {
+		isMeant := r.Object.GetName() == e.Name() || e.Name() == "" && !applied(e.Kind)
+		if r.Object.GetKind() == e.Kind && isMeant {
+			return r.Object, true
+		}
+	}
+	return manifests.Object{}, false
+}
+
+// locate returns the place of a difference in the student's files. That of a pod is in its workload's template.
+func (t *planTrial) locate(o *criteria.Object, d criteria.Difference) manifests.Location {
+	for _, source := range o.Lineage() {
+		i := slices.IndexFunc(t.applied, func(m manifests.Object) bool {
+			isInNamespace := source.Namespace == "" || source.Namespace == m.GetNamespace()
+			return m.GetKind() == source.Kind && m.GetName() == source.Name && isInNamespace
+		})
+		switch {
+		case i < 0:
+		case source == o:
+			return t.applied[i].Locate(d.Path, d.Found)
+		case o.Kind == "Pod":
+			return t.applied[i].Locate(append(templatePath(source.Kind), d.Path...), d.Found)
+		default:
+			return t.applied[i].Locate(nil, nil)
+		}
+	}
+	return manifests.Location{}
+}
+
+func templatePath(kind string) fielddiff.Path {
+	if kind == "CronJob" {
+		return fielddiff.Path{{Name: "spec"}, {Name: "jobTemplate"}, {Name: "spec"}, {Name: "template"}}
+	}
+	return fielddiff.Path{{Name: "spec"}, {Name: "template"}}
+}

@@ -1,0 +1,56 @@
+package importer
+
+import (
+	"encoding/json"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/walkthrough/inspect/redact"
+)
+
+// removeSecretValues empties the values of a Secret, or of the Secrets embedded in another object.
+func (c *Copy) removeSecretValues(o *object) error {
+	if o.gvk.GroupKind() == secretKind {
+		c.report.add("Left out", "the values of Secrets; --include-secret-values keeps them")
+		return o.emptySecret()
+	}
+	found := false
+	remove := func(value string) string {
+		found = found || value != ""
+		return ""
+	}
+	o.json = redact.ValueFunc("", o.json, remove)
+	if found {
+		c.report.add("Embedded Secrets left out; --include-secret-values keeps them", o.String())
+	}
+	return nil
+}
+
+// emptySecret keeps the keys of a Secret's data and annotations.
+func (o *object) emptySecret() (err error) {
+	var masked struct {
+		corev1.Secret
+		Data map[string]string `json:"data"` // a dump's own redaction may not be base64
+	}
+	if err := json.Unmarshal(o.json, &masked); err != nil {
+		return fmt.Errorf("%s: %w", o, err)
+	}
+	secret := masked.Secret
+	empty := map[string][]byte{}
+	for key := range masked.Data {
+		empty[key] = []byte{}
+	}
+	for key := range secret.StringData {
+		empty[key] = []byte{}
+	}
+	secret.Data = empty
+	secret.StringData = nil
+	for name := range secret.Annotations { // tools keep copies of values here
+		if name != corev1.ServiceAccountNameKey && name != corev1.ServiceAccountUIDKey {
+			secret.Annotations[name] = ""
+		}
+	}
+	o.json, err = json.Marshal(&secret)
+	return err
+}

@@ -1,0 +1,203 @@
+package sqlshell
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+	"github.com/jmoiron/sqlx/reflectx"
+
+	"kuberow/internal/base/dbfile"
+	"kuberow/server/datadir"
+	"kuberow/tables"
+	"kuberow/walkthrough/internal/sqlhelp"
+	"kuberow/walkthrough/internal/sqlquery"
+)
+
+// Shell runs SQL on one database file.
+type Shell struct {
+	Width    int       // of the screen: wider tables are printed one column per line; 0 for no limit
+	Format   string    // "csv", "spreadsheet" or "json"; anything else prints a table
+	NoHeader bool      // omit the header line of CSV
+	Bail     bool      // stop reading a pipe or file at the first error
+	Stderr   io.Writer // receives errors and notices; Open sets it to the output
+
+	file *database
+	out  io.Writer
+}
+
+// database keeps one connection, so that transactions and temporary tables last from one statement to the next.
+type database struct {
+	*dbfile.Session
+	path string
+
+	replaced     error // why the session is closed; nil while it is open
+	queryOnly    bool  // the one pragma that the next session inherits
+	viewsChecked bool
+}
+
+// Open opens the file. Statements wait up to 30 s for the server's own writes.
+func Open(path string, out io.Writer) (*Shell, error) {
+	session, err := dbfile.OpenSession(context.Background(), path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s does not exist; %w", path, datadir.ErrNoCluster)
+	} else if err != nil {
+		return nil, err
+	}
+	file := &database{Session: session, path: path}
+	return &Shell{file: file, out: out, Stderr: out}, nil
+}
+
+// Close closes the file and rolls back any open transaction.
+func (s *Shell) Close() error {
+	return s.file.Close()
+}
+
+// Run runs SQL statements, or one dot command, and prints the results. It stops at the first error.
+// Canceling ctx interrupts the statement and rolls back any open transaction.
+func (s *Shell) Run(ctx context.Context, statement string) error {
+	if strings.TrimSpace(statement) == "" {
+		return nil
+	}
+	if err := s.reopenIfReplaced(ctx); err != nil {
+		return err
+	}
+	run := s.script
+	if statement = strings.TrimSpace(statement); strings.HasPrefix(statement, ".") {
+		run = s.dot
+	}
+	err := run(ctx, statement)
+	if err != nil && ctx.Err() != nil {
+		_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // fails if there is no transaction
+		return interruptedError{ctx.Err()}
+	}
+	return err
+}
+
+type interruptedError struct{ cause error }
+
+func (interruptedError) Error() string   { return "interrupted; any open transaction was rolled back" }
+func (e interruptedError) Unwrap() error { return e.cause }
+
+func (s *Shell) script(ctx context.Context, script string) error {
+	var lastProposal, changes int64
+	row := s.file.Conn.QueryRowContext(ctx, `SELECT coalesce(max(id), 0), total_changes() FROM proposal`)
+	isCluster := row.Scan(&lastProposal, &changes) == nil
+	s.warnOfOldViews(ctx)
+	for _, statement := range sqlquery.Split(script) {
+		r, err := s.executeWithGradeViews(ctx, statement)
+		if err != nil {
+			return s.explain(ctx, statement, err)
+		}
+		if err := s.print(ctx, r, s.Width); err != nil {
+			return err
+		}
+	}
+	if !isCluster {
+		return nil
+	}
+	return s.reportProposals(ctx, lastProposal, changes)
+}
+
+// execute runs one of the user's statements.
+func (s *Shell) execute(ctx context.Context, statement string) (r result, err error) {
+	if sqlquery.IsSelect(statement) {
+		return s.query(ctx, statement)
+	}
+	err = s.file.Write(statement, func() error {
+		r, err = s.query(ctx, statement)
+		return err
+	})
+	return r, err
+}
+
+// warnOfOldViews is needed because views are stored in the file, and only a server updates them. It warns once.
+func (s *Shell) warnOfOldViews(ctx context.Context) {
+	if s.file.viewsChecked {
+		return
+	}
+	conn := &sqlx.Conn{Conn: s.file.Conn, Mapper: reflectx.NewMapperFunc("db", strings.ToLower)}
+	outdated, err := tables.Outdated(ctx, conn)
+	s.file.viewsChecked = err == nil // an unreadable file fails the script too
+	if outdated {
+		fmt.Fprintln(s.Stderr, "Warning:", sqlhelp.OldViews)
+	}
+}
+
+// result has no columns if the statement is not a query.
+type result struct {
+	columns []string
+	rows    [][]any
+}
+
+func (s *Shell) query(ctx context.Context, statement string, args ...any) (result, error) {
+	var r result
+	err := sqlquery.Query(ctx, s.file.Conn, statement, func(rows *sql.Rows) (err error) {
+		r.columns, err = rows.Columns()
+		for err == nil && rows.Next() {
+			row, into := make([]any, len(r.columns)), make([]any, len(r.columns))
+			for i := range row {
+				into[i] = &row[i]
+			}
+			r.rows, err = append(r.rows, row), rows.Scan(into...)
+		}
+		return err
+	}, args...)
+	return r, err
+}
+
+// explain adds a next step to common errors.
+func (s *Shell) explain(ctx context.Context, statement string, err error) error {
+	if strings.Contains(err.Error(), "only_the_server_writes_here__insert_into_proposal") {
+		return errors.New("only the server writes this table; write to all_objects as .help shows, or insert into proposal")
+	}
+	return sqlhelp.Explain(ctx, s.file.Conn, statement, err)
+}
+
+// proposalTimeout is how long the shell waits for the server, which polls for proposals five times a second.
+const proposalTimeout = 2 * time.Second
+
+// reportProposals prints the outcome of new proposals, unless this connection has changed no rows.
+func (s *Shell) reportProposals(ctx context.Context, after, changes int64) error {
+	for until := time.Now().Add(proposalTimeout); ; {
+		r, err := s.query(ctx, `SELECT key, status, coalesce(error, '') AS error FROM proposal
+			WHERE id > ? AND total_changes() > ?`, after, changes)
+		if err != nil || len(r.rows) == 0 {
+			return err
+		}
+		pending := slices.ContainsFunc(r.rows, func(row []any) bool { return row[1] == "pending" })
+		if !pending || time.Now().After(until) {
+			err := s.print(ctx, r, 0)
+			if pending {
+				fmt.Fprintln(s.Stderr, "Pending proposals are applied once they are committed and a server is running.")
+			}
+			return errors.Join(err, s.reportDeletions(ctx, after))
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}
+
+// reportDeletions names the objects that new proposals delete. Their status alone does not tell a deletion from an
+// update, and a subquery that finds nothing turns an INSERT INTO proposal into one.
+func (s *Shell) reportDeletions(ctx context.Context, after int64) error {
+	r, err := s.query(ctx, `
+		SELECT iif(status = 'done', 'Deleted ', 'A pending proposal will delete ') || key
+		FROM proposal NATURAL LEFT JOIN (SELECT NULL AS patch) -- the oldest files lack that column
+		WHERE id > ? AND status <> 'refused' AND key GLOB '/*' AND value IS NULL
+			AND (patch IS NULL OR patch GLOB '[[]{"verb":"delete",*') ORDER BY id`, after)
+	for _, row := range r.rows {
+		fmt.Fprintln(s.Stderr, row[0])
+	}
+	return err
+}

@@ -1,0 +1,127 @@
+package webui
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path"
+	"strings"
+
+	"kuberow/sqlstore"
+	"kuberow/tables"
+	"kuberow/walkthrough/inspect/ripple"
+)
+
+// summary is what sorting and coloring need to know about a kv row. Rows never change, so summaries are cached.
+type summary struct {
+	failure           failure
+	lane              string // of the writer
+	created, lastSeen int64  // Unix times; 0 if unknown
+}
+
+// unreadable is the failure of a row that holds no object. No node has this name, so it also names a shelf.
+const unreadable = "Unreadable"
+
+func idsOf(rows []sqlstore.KV) []int64 {
+	ids := make([]int64, len(rows))
+	for i := range rows {
+		ids[i] = rows[i].ID
+	}
+	return ids
+}
+
+func (p *Page) summarize(ctx context.Context, ids []int64) (map[int64]summary, error) {
+	found := make(map[int64]summary, len(ids))
+	var missing []int64
+	for _, id := range ids {
+		var cached bool
+		if found[id], cached = p.summaries.Get(id); !cached {
+			missing = append(missing, id)
+		}
+	}
+	if len(missing) == 0 {
+		return found, nil
+	}
+	list, _ := json.Marshal(missing)
+	rows, err := p.db.QueryContext(ctx, `
+		SELECT kv.id, q.user, q.agent, q.step, coalesce(o.value ->> '$.kind', ''),
+			-- Containers that are killed because their pod is deleted have not failed.
+			iif(kv.version > 0 AND o.value ->> '$.metadata.deletionTimestamp' IS NULL, o.value -> '$.status', NULL),
+			o.value ->> '$.type' IS 'Warning', coalesce(unixepoch(o.created), 0),
+			coalesce(unixepoch(coalesce(o.value ->> '$.lastTimestamp', o.value ->> '$.eventTime', o.created)), 0),
+			-- Upstream's encrypted and protobuf forms start with k8s.
+			kv.version > 0 AND kv.key GLOB '/registry/*' AND o.value -> '$.metadata' IS NULL
+				AND o.value -> '$.kind' IS NULL AND hex(substr(CAST(kv.value AS BLOB), 1, 3)) <> hex('k8s')
+		FROM json_each(?) AS wanted JOIN kv ON kv.id = wanted.value JOIN object AS o ON o.id = kv.id
+			JOIN request AS q ON q.id = kv.request_id`, string(list))
+	if err != nil {
+		return nil, fmt.Errorf("read object statuses: %w", err)
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var r ripple.Row
+		var s summary
+		var status []byte
+		var warning, damaged bool
+		err := rows.Scan(&r.ID, &r.User, &r.Agent, &r.Step, &r.Kind, &status, &warning, &s.created, &s.lastSeen,
+			&damaged)
+		if err != nil {
+			return nil, fmt.Errorf("read an object's status: %w", err)
+		}
+		s.lane = r.Lane()
+		s.failure = failureOf(r.Kind, status)
+		if warning && r.Event() {
+			s.failure.reason = "Warning"
+		}
+		if damaged {
+			s.failure = failure{reason: unreadable}
+		}
+		found[r.ID] = s
+		p.summaries.Put(r.ID, s, cacheEntryBytes+len(s.lane)+len(s.failure.reason))
+	}
+	return found, rows.Err()
+}
+
+// failingKind is one entry of the banner: how many objects of a kind fail, and the first of them.
+type failingKind struct {
+	Kind   string `json:"kind"`
+	Count  int    `json:"count"`
+	ID     int64  `json:"id"`
+	Name   string `json:"name"`
+	Reason string `json:"reason"`
+}
+
+// bannerKinds are checked at every revision. Other kinds show their failures in their own table.
+var bannerKinds = []string{"/nodes", "/pods", "apps/deployments", "batch/jobs", "/persistentvolumeclaims"}
+
+func (p *Page) findFailures(ctx context.Context, s *state, pods []sqlstore.KV) (err error) {
+	s.Failing = []failingKind{}
+	for _, name := range bannerKinds {
+		group, resource, _ := strings.Cut(name, "/")
+		t, _ := tables.For(group, resource)
+		rows := pods
+		if t.Prefix != podsPrefix {
+			if rows, err = p.living(ctx, t.Prefix, s.Revision); err != nil {
+				return err
+			}
+		}
+		summaries, err := p.summarize(ctx, idsOf(rows))
+		if err != nil {
+			return err
+		}
+		f := failingKind{Kind: t.Name}
+		for _, kv := range rows {
+			if reason := summaries[kv.ID].failure.at(s.At); reason != "" {
+				if f.Count++; f.Count == 1 {
+					f.ID = kv.ID
+					f.Name = path.Base(kv.Key)
+					f.Reason = reason
+				}
+			}
+		}
+		if f.Count > 0 {
+			s.Failing = append(s.Failing, f)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,273 @@
+package webui
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"kuberow/sqlstore"
+	"kuberow/tables"
+	"kuberow/walkthrough/inspect/redact"
+)
+
+// The rows of a table's page.
+const (
+	defaultPageSize = 25
+	largestPageSize = 500
+)
+
+// selection is the part of a table that the browser asks for.
+type selection struct {
+	namespace string // "*" is all, and "" is all but the system namespaces
+	filter    string // words that must all occur in a row
+	page      int    // from 1
+	pageSize  int    // 0 for the default
+	sort      string // a heading, after "-" for descending order; any other text puts failing objects first
+}
+
+var systemNamespaces = []string{"kube-system", "kube-public", "kube-node-lease"}
+
+func (s selection) includes(namespace string) bool {
+	if s.namespace == "" {
+		return !slices.Contains(systemNamespaces, namespace)
+	}
+	return s.namespace == "*" || s.namespace == namespace
+}
+
+// cells is one row of the table. An age is a number: the Unix time that it counts from.
+type cells struct {
+	ID      int64  `json:"id"`
+	Lane    string `json:"lane"`
+	Cells   []any  `json:"cells"`
+	Failure string `json:"failure,omitempty"`
+}
+
+func namespaceOf(key string, t tables.Table) string {
+	if !t.Namespaced {
+		return ""
+	}
+	namespace, _, _ := strings.Cut(strings.TrimPrefix(key, t.Prefix), "/")
+	return namespace
+}
+
+// table fills in one page of the table.
+func (p *Page) table(ctx context.Context, s *state, t tables.Table, all []sqlstore.KV, want selection) error {
+	rows, withNamespace := s.selectNamespace(t, all, want)
+	summaries, err := p.summarize(ctx, idsOf(rows))
+	if err != nil {
+		return err
+	}
+	if rows, err = p.filter(ctx, t, rows, summaries, want.filter, s.At); err != nil {
+		return err
+	}
+	var columns []cellFunc
+	s.Heads, columns = tableColumns(t, withNamespace, summaries)
+	heading, descending := strings.CutPrefix(want.sort, "-")
+	if i := slices.Index(s.Heads, heading); i >= 0 {
+		texts, err := p.render(ctx, t, rows, s.At)
+		if err != nil {
+			return err
+		}
+		sortRows(rows, func(kv sqlstore.KV) any { return columns[i](kv, texts[kv.ID]) }, s.At, descending)
+		s.Sort = want.sort
+	} else {
+		rows = failingFirst(rows, func(kv sqlstore.KV) bool { return summaries[kv.ID].failure.at(s.At) != "" })
+	}
+
+	rows = s.paginate(rows, want)
+	texts, err := p.render(ctx, t, rows, s.At)
+	if err != nil {
+		return err
+	}
+	s.Rows = make([]cells, len(rows))
+	for i, kv := range rows {
+		s.Rows[i] = cells{ID: kv.ID, Lane: summaries[kv.ID].lane, Failure: summaries[kv.ID].failure.at(s.At)}
+		for _, cell := range columns {
+			s.Rows[i].Cells = append(s.Rows[i].Cells, cell(kv, texts[kv.ID]))
+		}
+	}
+	return nil
+}
+
+// paginate returns the rows of the page that is nearest to the wanted one.
+func (s *state) paginate(rows []sqlstore.KV, want selection) []sqlstore.KV {
+	s.PageSize = min(cmp.Or(max(want.pageSize, 0), defaultPageSize), largestPageSize)
+	s.Total = len(rows)
+	s.Pages = max(1, (len(rows)+s.PageSize-1)/s.PageSize)
+	s.Page = min(max(want.page, 1), s.Pages)
+	return rows[(s.Page-1)*s.PageSize : min(len(rows), s.Page*s.PageSize)]
+}
+
+// cellFunc returns a row's cell in one column, given what render returned for the row.
+type cellFunc func(kv sqlstore.KV, texts []string) any
+
+// tableColumns returns the columns that kubectl get prints.
+func tableColumns(
+	t tables.Table, withNamespace bool, summaries map[int64]summary,
+) (heads []string, columns []cellFunc) {
+	if withNamespace {
+		heads = append(heads, "NAMESPACE")
+		columns = append(columns, func(kv sqlstore.KV, _ []string) any { return namespaceOf(kv.Key, t) })
+	}
+	for i, c := range t.Columns {
+		if !c.Declared() || c.Priority != 0 {
+			continue
+		}
+		heads = append(heads, strings.ToUpper(c.Name))
+		columns = append(columns, func(kv sqlstore.KV, texts []string) any {
+			switch summary := summaries[kv.ID]; {
+			case summary.failure.reason == unreadable:
+				return unreadableCell(c.Name, kv.Key)
+			case c.SQL == "age" && summary.created != 0 && !t.Inline:
+				return summary.created
+			case c.SQL == "last_seen" && summary.lastSeen != 0 && !t.Inline:
+				return summary.lastSeen
+			}
+			return texts[i]
+		})
+	}
+	return heads, columns
+}
+
+// selectNamespace lists the namespaces that have rows, and reports whether the selected rows need a column for it.
+func (s *state) selectNamespace(t tables.Table, all []sqlstore.KV, want selection) (rows []sqlstore.KV, column bool) {
+	if !t.Namespaced {
+		return slices.Clone(all), false
+	}
+	s.Namespaces = []string{}
+	for _, kv := range all {
+		namespace := namespaceOf(kv.Key, t)
+		s.Namespaces = append(s.Namespaces, namespace)
+		if want.includes(namespace) {
+			rows = append(rows, kv)
+			column = column || namespace != "default" && namespace != want.namespace
+		}
+	}
+	s.Namespaces = slices.Compact(s.Namespaces)
+	return rows, column
+}
+
+func failingFirst[T any](items []T, fails func(T) bool) []T {
+	failing := []T{}
+	healthy := []T{}
+	for _, item := range items {
+		if fails(item) {
+			failing = append(failing, item)
+		} else {
+			healthy = append(healthy, item)
+		}
+	}
+	return append(failing, healthy...)
+}
+
+// filter keeps the rows that have every word in their namespace, their failure or a column of kubectl get -o wide.
+func (p *Page) filter(
+	ctx context.Context, t tables.Table, rows []sqlstore.KV, summaries map[int64]summary, filter string, now int64,
+) ([]sqlstore.KV, error) {
+	words := strings.Fields(strings.ToLower(filter))
+	if len(words) == 0 {
+		return rows, nil
+	}
+	texts, err := p.render(ctx, t, rows, now)
+	return slices.DeleteFunc(rows, func(kv sqlstore.KV) bool {
+		searched := append(texts[kv.ID], namespaceOf(kv.Key, t), summaries[kv.ID].failure.at(now))
+		line := strings.ToLower(strings.Join(searched, " "))
+		return slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(line, word) })
+	}), err
+}
+
+// render returns the text of every column of the rows, by id, with durations as of now.
+func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, now int64) (map[int64][]string, error) {
+	encoded, err := p.lastingCells(ctx, t, rows)
+	if err != nil {
+		return nil, fmt.Errorf("render %s: %w", t.Name, err)
+	}
+	texts := make(map[int64][]string, len(rows))
+	for _, kv := range rows {
+		var values []any
+		decoder := json.NewDecoder(bytes.NewReader(tables.Fill(nil, encoded[kv.ID], time.Unix(now, 0))))
+		decoder.UseNumber()
+		if decoder.Decode(&values) != nil { // the view could not render the row
+			values = []any{path.Base(kv.Key)}
+		}
+		if t.Inline {
+			if values, err = p.redactCells(ctx, t, kv, values); err != nil {
+				return nil, err
+			}
+		}
+		texts[kv.ID] = make([]string, len(t.Columns))
+		for i, value := range values {
+			if value != nil {
+				texts[kv.ID][i] = fmt.Sprint(value)
+			}
+		}
+	}
+	return texts, nil
+}
+
+// lastingCells is tables.LastingCells with a cache. It leaves out malformed rows.
+func (p *Page) lastingCells(ctx context.Context, t tables.Table, rows []sqlstore.KV) (map[int64][]byte, error) {
+	found := make(map[int64][]byte, len(rows))
+	var missing []int64
+	for _, kv := range rows {
+		var cached bool
+		if found[kv.ID], cached = p.rendered.Get(kv.ID); !cached {
+			missing = append(missing, kv.ID)
+		}
+	}
+	if len(missing) == 0 {
+		return found, nil
+	}
+	cacheable := t.Lasting() && !t.Inline // a CRD's columns can change
+	var read func(ids []int64) error
+	read = func(ids []int64) error {
+		batch, err := tables.LastingCells(ctx, p.db, t, ids)
+		if malformed(err) && len(ids) > 1 {
+			return errors.Join(read(ids[:len(ids)/2]), read(ids[len(ids)/2:]))
+		}
+		if malformed(err) {
+			return nil
+		}
+		for id, encoded := range batch {
+			found[id] = encoded
+			if cacheable {
+				p.rendered.Put(id, encoded, cacheEntryBytes+len(encoded))
+			}
+		}
+		return err
+	}
+	return found, read(missing)
+}
+
+// redactCells renders a custom resource again if it embeds a Secret, which a printer column could point into.
+func (p *Page) redactCells(ctx context.Context, t tables.Table, kv sqlstore.KV, values []any) ([]any, error) {
+	var value []byte
+	if err := p.store.Reader().GetContext(ctx, &value, `SELECT value FROM kv WHERE id = ?`, kv.ID); err != nil {
+		return nil, fmt.Errorf("read row %d: %w", kv.ID, err)
+	}
+	if hidden := redact.Value(kv.Key, value); !bytes.Equal(hidden, value) {
+		return tables.CellsOf(ctx, p.store.Reader(), t, string(hidden))
+	}
+	return values, nil
+}
+
+// malformed reports whether a view failed on a field of the wrong JSON type, which an etcd client can store.
+func malformed(err error) bool { return err != nil && strings.Contains(err.Error(), "malformed JSON") }
+
+// unreadableCell replaces the defaults that a view shows for missing fields, such as 0/0.
+func unreadableCell(column, key string) string {
+	switch column {
+	case "Name":
+		return path.Base(key)
+	case "Status":
+		return unreadable
+	}
+	return ""
+}
