@@ -21,6 +21,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/yaml"
+
+	"kuberow/server/settings"
 )
 
 // keyFile returns an EncryptionConfiguration with one key, named key1, for each provider.
@@ -179,7 +181,7 @@ func TestNoSecretValueReachesAnyMembersFiles(t *testing.T) {
 	var members []*Cluster
 	for _, name := range []string{"a", "b", "c"} {
 		config := encryptedConfig(t, providers...)
-		config.Membership = Membership{Name: name, ListenPeerURL: "https://127.0.0.1:0"}
+		config.Membership = settings.Membership{Name: name, ListenPeerURL: "https://127.0.0.1:0"}
 		if len(members) > 0 {
 			_, config.Membership = members[0].invite(t, name)
 		}

@@ -89,7 +89,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 			"Node capacity, such as cpu=4,memory=8Gi,pods=20 (default: cpu=32,memory=256Gi). Repeat for each "+
 				"node; the last value applies to the rest")
 		f.StringSliceVar(&c.Zones, "zones", c.Zones, "Zones to assign to nodes, round-robin; '' for none")
-		f.StringVar(&c.ContainerRuntime, "container-runtime", c.ContainerRuntime,
+		f.StringVar((*string)(&c.ContainerRuntime), "container-runtime", string(c.ContainerRuntime),
 			"Pod runtime: docker, simulated, none (real nodes join with kubeadm), or auto (the cluster's own; for a "+
 				"new cluster, Docker if reachable)")
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
@@ -110,7 +110,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 }
 
 func (c *Config) addRealNodeFlags(f *pflag.FlagSet) {
-	r := &c.real
+	r := &c.Real
 	f.StringVar(&r.Endpoint, "control-plane-endpoint", "",
 		"HOST[:PORT] at which nodes reach the API, such as a load balancer (default: the stored value, or the "+
 			"first member's --advertise-address)")

@@ -27,9 +27,6 @@ import (
 // All members sign for users and nodes and know each other's tokens, so they need the same CA and the same service account key. One that
 // joins with a token gets them with it. Members that found a cluster together find them in DATA-DIR/pki: `kuberow cluster up` puts them there.
 
-// Membership is what the flags say of the members; the zero value is a server that has always been alone and has no others.
-type Membership settings.Membership
-
 // clusterID is the same for all who found a cluster together: it follows from the flag and from the CA.
 func clusterID(flags *settings.Flags) int64 {
 	if flags.InitialCluster == "" {
@@ -102,8 +99,8 @@ func (m *member) transferLeadership() error {
 }
 
 // CreateDatabase creates, at path, the database of a founder whose keys are in dataDir.
-func (m *Membership) CreateDatabase(ctx context.Context, dataDir, path string) error {
-	flags := settings.Flags{DataDir: dataDir, Membership: settings.Membership(*m)}
+func CreateDatabase(ctx context.Context, m settings.Membership, dataDir, path string) error {
+	flags := settings.Flags{DataDir: dataDir, Membership: m}
 	id := clusterID(&flags)
 	store, err := sqlstore.Open(ctx, sqlstore.Options{Path: path, ClusterID: id, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {

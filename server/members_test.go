@@ -6,9 +6,11 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+
+	"kuberow/server/settings"
 )
 
-func startMember(ctx context.Context, dir string, m Membership) (*Cluster, error) {
+func startMember(ctx context.Context, dir string, m settings.Membership) (*Cluster, error) {
 	config := DefaultConfig()
 	config.DataDir, config.SecurePort, config.Nodes, config.ContainerRuntime, config.Logger = dir, 0, 0, "simulated", slog.New(slog.DiscardHandler)
 	config.Membership = m
@@ -18,7 +20,7 @@ func startMember(ctx context.Context, dir string, m Membership) (*Cluster, error
 // first is a cluster of one member that others can join.
 func first(t *testing.T) *Cluster {
 	t.Helper()
-	c, err := startMember(t.Context(), t.TempDir(), Membership{Name: "first", ListenPeerURL: "https://127.0.0.1:0"})
+	c, err := startMember(t.Context(), t.TempDir(), settings.Membership{Name: "first", ListenPeerURL: "https://127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +29,7 @@ func first(t *testing.T) *Cluster {
 }
 
 // invite adds a member and makes its token.
-func (c *Cluster) invite(t *testing.T, name string) (id uint64, m Membership) {
+func (c *Cluster) invite(t *testing.T, name string) (id uint64, m settings.Membership) {
 	t.Helper()
 	l, err := Listen(t.Context(), "127.0.0.1:0")
 	if err != nil {
@@ -43,7 +45,7 @@ func (c *Cluster) invite(t *testing.T, name string) (id uint64, m Membership) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return id, Membership{Name: name, ListenPeerURL: at, PeerListener: l, Join: token}
+	return id, settings.Membership{Name: name, ListenPeerURL: at, PeerListener: l, Join: token}
 }
 
 // A member that was removed says so whenever it is started, and does not wait for a cluster that it has none of.
@@ -60,7 +62,7 @@ func TestARemovedMemberSaysSo(t *testing.T) {
 	}
 	<-second.Failed()
 	second.Stop()
-	if again, err := startMember(t.Context(), dir, Membership{}); !errors.Is(err, errRemoved) {
+	if again, err := startMember(t.Context(), dir, settings.Membership{}); !errors.Is(err, errRemoved) {
 		t.Errorf("it starts again: %v", err)
 		if err == nil {
 			again.Stop()
@@ -71,7 +73,7 @@ func TestARemovedMemberSaysSo(t *testing.T) {
 // Who gives a token and the directory of another cluster does not get that one instead.
 func TestATokenIsNotForAnotherCluster(t *testing.T) {
 	dir := t.TempDir()
-	other, err := startMember(t.Context(), dir, Membership{})
+	other, err := startMember(t.Context(), dir, settings.Membership{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,13 +92,13 @@ func TestATokenIsNotForAnotherCluster(t *testing.T) {
 // A member that listens everywhere is reached where it was said to be at its first start.
 func TestAMemberKeepsItsAddress(t *testing.T) {
 	dir := t.TempDir()
-	if c, err := startMember(t.Context(), dir, Membership{ListenPeerURL: "https://0.0.0.0:0"}); err == nil {
+	if c, err := startMember(t.Context(), dir, settings.Membership{ListenPeerURL: "https://0.0.0.0:0"}); err == nil {
 		c.Stop()
 		t.Error("it starts, and no other member can reach it")
 	}
 	const at = "https://192.0.2.1:2380"
 	for _, advertised := range []string{at, ""} {
-		c, err := startMember(t.Context(), dir, Membership{ListenPeerURL: "https://0.0.0.0:0", AdvertisePeerURL: advertised})
+		c, err := startMember(t.Context(), dir, settings.Membership{ListenPeerURL: "https://0.0.0.0:0", AdvertisePeerURL: advertised})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/netip"
 	"path"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -83,46 +82,6 @@ func recalledArgs(s *settings.Settings) string {
 		args = append(args, flag.Args()...)
 	}
 	return strings.Join(args, " ")
-}
-
-func TestEveryFieldOfConfigReachesTheResolver(t *testing.T) {
-	hooks := []string{"Logger", "Usable", "Served", "Overhear", "Intercept", "TooNew", "DialPod"}
-	var config Config
-	var fill func(v reflect.Value)
-	fill = func(v reflect.Value) {
-		switch v.Kind() {
-		case reflect.String:
-			v.SetString("set")
-		case reflect.Bool:
-			v.SetBool(true)
-		case reflect.Int, reflect.Int64:
-			v.SetInt(1)
-		case reflect.Slice:
-			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
-		case reflect.Func:
-			v.Set(reflect.MakeFunc(v.Type(), nil))
-		case reflect.Struct:
-			if first := v.Field(0); first.CanSet() {
-				fill(first)
-			} else {
-				v.Set(reflect.ValueOf(firstDay))
-			}
-		}
-	}
-	for field, value := range reflect.ValueOf(&config).Elem().Fields() {
-		if !field.IsExported() || slices.Contains(hooks, field.Name) {
-			continue
-		}
-		fill(value)
-		got := reflect.ValueOf(config.flags(config.DataDir, false)).FieldByName(field.Name)
-		if !got.IsValid() || got.IsZero() {
-			t.Errorf("Config.%s does not reach settings.Flags", field.Name)
-		}
-	}
-	usual := DefaultConfig()
-	if got := usual.flags("", false); !reflect.DeepEqual(got, settings.Defaults()) {
-		t.Errorf("DefaultConfig gives\n%+v, want\n%+v", got, settings.Defaults())
-	}
 }
 
 func TestEveryPairOfFeaturesFollowsTheTable(t *testing.T) {

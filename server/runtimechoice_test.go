@@ -43,7 +43,7 @@ func wantPods(t *testing.T, dir, host, flag, want string) {
 	t.Helper()
 	t.Setenv("DOCKER_HOST", host)
 	config := testConfig(dir)
-	config.ContainerRuntime = flag
+	config.ContainerRuntime = settings.Runtime(flag)
 	config.ClusterSubnet = "10.96.0.0/12" // so that no network has to be reserved
 	c := mustStart(t, config)
 	if !strings.Contains(c.Ready(), "pods are "+want) {

@@ -21,6 +21,7 @@ import (
 	"kuberow/internal/base/atomicfile"
 	"kuberow/server"
 	"kuberow/server/datadir"
+	"kuberow/server/settings"
 	"kuberow/sqlstore"
 )
 
@@ -48,7 +49,7 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 	}
 	for _, member := range strings.Split(string(initial), ",") {
 		name, _, _ := strings.Cut(member, "=")
-		if err := foundMember(ctx, filepath.Join(dir, name), server.Membership{Name: name, InitialCluster: string(initial)}); err != nil {
+		if err := foundMember(ctx, filepath.Join(dir, name), settings.Membership{Name: name, InitialCluster: string(initial)}); err != nil {
 			return nil, fmt.Errorf("create cluster: %w", err)
 		}
 	}
@@ -91,7 +92,7 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 }
 
 // foundMember makes the cluster.db of a founder, if it has none.
-func foundMember(ctx context.Context, dir string, m server.Membership) error {
+func foundMember(ctx context.Context, dir string, m settings.Membership) error {
 	made := filepath.Join(dir, "cluster.db")
 	if _, err := os.Stat(made); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -101,13 +102,13 @@ func foundMember(ctx context.Context, dir string, m server.Membership) error {
 		return err
 	}
 	defer os.RemoveAll(temporary)
-	if err := m.CreateDatabase(ctx, dir, filepath.Join(temporary, "cluster.db")); err != nil {
+	if err := server.CreateDatabase(ctx, m, dir, filepath.Join(temporary, "cluster.db")); err != nil {
 		return err
 	}
 	return atomicfile.Rename(filepath.Join(temporary, "cluster.db"), made)
 }
 
-func closeListeners(members []server.Membership) {
+func closeListeners(members []settings.Membership) {
 	for _, m := range members {
 		m.PeerListener.Close()
 	}
@@ -115,7 +116,7 @@ func closeListeners(members []server.Membership) {
 
 // Reopen opens the ports where the members of these directories, none of which runs, listen for each other. Where another program has taken
 // one since, it is another port, and all members' files say so before the first of them runs.
-func Reopen(ctx context.Context, dirs []string) (members []server.Membership, err error) {
+func Reopen(ctx context.Context, dirs []string) (members []settings.Membership, err error) {
 	defer func() {
 		if err != nil {
 			closeListeners(members)
@@ -144,7 +145,7 @@ func Reopen(ctx context.Context, dirs []string) (members []server.Membership, er
 			}
 			moved[self.ID] = "https://" + l.Addr().String()
 		}
-		members = append(members, server.Membership{PeerListener: l})
+		members = append(members, settings.Membership{PeerListener: l})
 	}
 	if len(moved) > 0 {
 		err = moveMembers(ctx, dirs, moved)

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/server"
 	"kuberow/server/datadir"
+	"kuberow/server/settings"
 )
 
 // However far the founding of a cluster came, the next start makes the same cluster of all members: none is one of its own.
@@ -26,7 +26,7 @@ func TestAnInterruptedFoundingGoesOn(t *testing.T) {
 		}
 		for i := range done {
 			name := strconv.Itoa(count - i)
-			if err := foundMember(t.Context(), filepath.Join(dir, name), server.Membership{Name: name, InitialCluster: string(initial)}); err != nil {
+			if err := foundMember(t.Context(), filepath.Join(dir, name), settings.Membership{Name: name, InitialCluster: string(initial)}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -10,45 +10,45 @@ import (
 	"kuberow/internal/model/imagemodel"
 )
 
-// Flags is what one start asks for. server.Config documents the fields.
+// Flags is what one start asks for. A field for which Kubernetes or etcd has a flag has that flag's meaning.
 type Flags struct {
-	// CommandLine is false if a program filled in the fields. Given then is empty.
+	// The server sets these three. CommandLine is false if a program filled in the fields, and Given then is empty.
 	CommandLine bool
 	Given       []string // the names of the flags on the command line
 	Historical  bool     // serve a fork read-only, for kuberow at
 
 	DataDir         string
-	Ephemeral       bool
-	Deterministic   string
-	Clock           time.Time
-	UnsafeNoFsync   bool
+	Ephemeral       bool      // DataDir is a new temporary directory, which is removed with the cluster
+	Deterministic   string    // a seed: the same commands give the same rows; empty for a real run
+	Clock           time.Time // where the cluster's clock starts; zero continues it, or uses this machine's time
+	UnsafeNoFsync   bool      // a power cut may lose the newest writes, or the file
 	RetainRevisions int64
 	EventTTL        time.Duration
 
-	EncryptionConfigFile   string
+	EncryptionConfigFile   string // empty for the file that the cluster remembers, if any
 	EncryptionConfigReload bool
 
 	Membership
-	Lab bool
+	Lab bool // the table raft_lab applies, and a partitioned leader continues to act as the leader
 
 	BindAddress         string
-	SecurePort          int
-	InsecurePort        int
+	SecurePort          int // 0: any free port
+	InsecurePort        int // plain HTTP as cluster admin on loopback; -1: off, 0: any free port
 	AdvertiseAddress    string
-	ListenClientURLs    []string
+	ListenClientURLs    []string // of the etcd API; none turns it off
 	RequestTimeout      time.Duration
 	MaxInflight         int
 	MaxMutatingInflight int
 	PriorityAndFairness bool
-	Profiling           bool
-	NoHints             bool
-	Interactive         bool
-	Hosted              bool
+	Profiling           bool // serve /debug/pprof
+	NoHints             bool // omit the warnings about what works differently from a real cluster
+	Interactive         bool // add the hints that are only for people, because they would fail a script or change a recording
+	Hosted              bool // word hints for a student of a class, who neither started this server nor sits at its machine
 
 	Keys                    auth.KeyFiles
 	RequestHeaders          auth.RequestHeaders
 	ServiceAccountIssuer    string
-	APIAudiences            []string
+	APIAudiences            []string // the issuer when nil
 	TokenAuthFile           string
 	OIDC                    auth.OIDCOptions
 	AnonymousAuth           bool
@@ -57,42 +57,51 @@ type Flags struct {
 	DisableAdmissionPlugins []string
 	AdmissionConfigFile     string
 
-	AuditLogPath    string
+	AuditLogPath    string // "-" is standard output
 	AuditPolicyFile string
-	OldestVersion   string
-	RecordRequests  bool
-	FaultInjection  bool
+	OldestVersion   string // report what this version of Kubernetes lacks, such as "1.32"
+	RecordRequests  bool   // in the table api_request
+	FaultInjection  bool   // the table fault_rule applies
 
 	ServiceClusterIPRange string
 	ServiceNodePortRange  string
-	ClusterCIDR           string
-	ClusterSubnet         string
-	ClusterGateway        string
+	ClusterCIDR           string // of the pods
+	ClusterSubnet         string // of the Docker network; holds both ranges
+	ClusterGateway        string // of the Docker network
 	ClusterDomain         string
 
 	Controllers      []string
-	KeepStopped      bool
-	Exercise         bool
-	ContainerRuntime Runtime
+	KeepStopped      bool    // controllers that were stopped stay stopped after a restart
+	Exercise         bool    // a restart keeps kubectl's context and namespace, and is a pause for pods
+	ContainerRuntime Runtime // auto, docker, simulated, none
 	Nodes            int
-	NodeNames        []string
+	NodeNames        []string // with SystemPods: the control plane, and then the workers; it replaces Nodes
 	NodePods         int
-	NodeCapacity     []string
-	Zones            []string
-	PodSimulation    string
-	SystemPods       bool
-	SeparateNodes    bool
-	Isolated         bool
-	AddOns           bool
-	HideCauses       bool
-	InertPods        bool
-	SkippedTest      func(description string)
-	AssumeDownload   func(host string) bool
-	Images           imagemodel.Descriptions
-	Guessed          func(imagemodel.Guess)
-	NoProbeDelay     bool
-	LazyViews        bool
+	NodeCapacity     []string // cpu=8,memory=32Gi for each node in turn; the last applies to the rest
+	Zones            []string // assigned to the nodes in turn
+	PodSimulation    string   // full or ready; empty for the stored or default mode
+	SystemPods       bool     // give the nodes an operating system, and add a control plane node
+	SeparateNodes    bool     // on Docker, give each node its own disk and network namespace
+	Isolated         bool     // objects cannot make the server connect outside the cluster, or open host ports
+	AddOns           bool     // with SystemPods: add kube-proxy and a Corefile, as NodeNames does too
+	HideCauses       bool     // with SystemPods: do not tell clients which component or file is broken
+	InertPods        bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
+	NoProbeDelay     bool     // ignore probes' initialDelaySeconds
 	Real             RealFlags
+
+	// LazyViews installs the SQL views only for the first Table response or call of Cluster.Database. It is for a
+	// short-lived cluster whose file no other program reads.
+	LazyViews bool
+
+	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
+	SkippedTest func(description string)
+	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
+	AssumeDownload func(host string) bool
+	// Images are the servers that a lab describes. They apply to containers without a command or arguments.
+	Images imagemodel.Descriptions
+	// Guessed, if set, is called for each result that the simulator guesses. It must not block
+	// or call the cluster.
+	Guessed func(imagemodel.Guess)
 }
 
 // The values of --pod-simulation.

@@ -16,6 +16,7 @@ import (
 	"kuberow/internal/base/program"
 	"kuberow/server"
 	"kuberow/server/datadir"
+	"kuberow/server/settings"
 )
 
 // Options say what a desk is like.
@@ -120,7 +121,7 @@ func (d *Desk) start(ctx context.Context, o *Options) error {
 	if d.several {
 		return d.startMembers(ctx, o)
 	}
-	m, err := startMember(ctx, o, d.data(), server.Membership{})
+	m, err := startMember(ctx, o, d.data(), settings.Membership{})
 	if m != nil {
 		d.members = []*member{m}
 	}
@@ -128,7 +129,7 @@ func (d *Desk) start(ctx context.Context, o *Options) error {
 }
 
 // startMember starts the server of a directory.
-func startMember(ctx context.Context, o *Options, dir string, as server.Membership) (*member, error) {
+func startMember(ctx context.Context, o *Options, dir string, as settings.Membership) (*member, error) {
 	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.ContainerRuntime, config.Membership, config.Lab = dir, 0, "simulated", as, o.Members > 1
 	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
