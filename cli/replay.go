@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
@@ -159,13 +158,8 @@ func chosenCluster(kubeconfig, address string) (*wire.Cluster, error) {
 
 // replayConfig returns the cluster that a recording's header asks for.
 func replayConfig(p *wire.Replay, path string, format int) (_ server.Config, err error) {
-	c := server.DefaultConfig()
-	c.Ephemeral = true
-	c.SecurePort = 0
-	c.ContainerRuntime = "simulated"
-	c.Logger = slog.New(slog.DiscardHandler)
-	c.Controllers = append(c.Controllers, "-host-ports") // a busy port would add events
-	if !p.Update && format == 1 {                        // recorded on a cluster without these
+	c := server.ScratchConfig("")
+	if !p.Update && format == 1 { // recorded on a cluster without these
 		c.Controllers = append(c.Controllers, "-"+metrics.Name, "-service-lb", "-ingress")
 		c.InertPods = true
 	}
@@ -217,21 +211,6 @@ func diagnosisOf(ctx context.Context, running *server.Cluster) (string, error) {
 	return report.Text(screen.Of(io.Discard)), nil
 }
 
-// settleRevisions waits once for each origin, because that covers all writes that it caused.
-func settleRevisions(ctx context.Context, running *server.Cluster, first, last int64) error {
-	const query = `SELECT max(revision) FROM request WHERE revision BETWEEN ? AND ? GROUP BY origin ORDER BY 1`
-	var revisions []int64
-	if err := running.Store().TableReader().SelectContext(ctx, &revisions, query, first, last); err != nil {
-		return fmt.Errorf("wait for the controllers: %w", err)
-	}
-	for _, revision := range revisions {
-		if err := running.Settled(ctx, revision); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func suspendController(ctx context.Context, running *server.Cluster, name string, suspended bool) error {
 	if err := datadir.Switch(ctx, filepath.Dir(running.Kubeconfig()), name, !suspended); err != nil {
 		return err
@@ -256,17 +235,10 @@ func disposableCluster(ctx context.Context, c server.Config, format int) (*wire.
 	}
 	var settled atomic.Int64 // a revision up to which all have settled
 	settle := func(ctx context.Context) error {
-		if err := running.NodesSettled(ctx); err != nil {
-			return err
-		}
-		for done := settled.Load(); done < running.Store().Revision(); done = settled.Load() {
-			latest := running.Store().Revision()
-			if err := settleRevisions(ctx, running, done+1, latest); err != nil {
-				return err
-			}
-			settled.CompareAndSwap(done, latest)
-		}
-		return nil
+		since := settled.Load()
+		latest, err := running.Settle(ctx, since)
+		settled.CompareAndSwap(since, latest)
+		return err
 	}
 	keepJobs := func(ctx context.Context, keep bool) error {
 		return suspendController(ctx, running, "ttl-after-finished-controller", keep)

@@ -69,8 +69,8 @@ func (c *Cluster) BackOff() {
 	}
 }
 
-// NodesSettled waits for the effects of changes to the nodes' files, which have no revision to pass to Settled.
-func (c *Cluster) NodesSettled(ctx context.Context) (err error) {
+// nodesSettled waits for the effects of changes to the nodes' files, which have no revision to pass to Settled.
+func (c *Cluster) nodesSettled(ctx context.Context) (err error) {
 	if r := c.leader.Runner.Load(); r != nil && c.config.Mode == settings.Single && c.config.SystemPods {
 		_, err = r.Quiet(ctx, 10*time.Second)
 	}

@@ -12,7 +12,7 @@ import (
 	"kuberow/server/settings"
 )
 
-// Config describes a cluster to start. The zero value is not usable: begin with DefaultConfig.
+// Config describes a cluster to start. The zero value is not usable: begin with DefaultConfig or ScratchConfig.
 //
 // Start never changes a Config. It passes the flags to package settings, and uses the result.
 type Config struct {

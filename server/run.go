@@ -79,7 +79,7 @@ func (c *Cluster) awaitNodes(ctx context.Context) {
 		return
 	}
 	if c.plane != nil && c.plane.Health(nodeos.APIServer) != nil { // pods without a current mirror start again
-		_ = c.NodesSettled(ctx) // if it stays down, every request says why
+		_ = c.nodesSettled(ctx) // if it stays down, every request says why
 	}
 	if !c.config.Mode.Live() || !c.runs(ctx, "node-fleet") {
 		return

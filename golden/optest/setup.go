@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -142,21 +141,14 @@ func prepareFrom(ctx context.Context, dir string, o Options, from sources) (*tem
 		if err := t.install(ctx, c, admin, objects); err != nil {
 			return err
 		}
-		err := c.Settled(ctx, c.Store().Revision())
-		t.revision = c.Store().Revision()
+		t.revision, err = c.Settle(ctx, 0)
 		return err
 	})
 }
 
 func (t *template) config(dataDir string) server.Config {
-	c := server.DefaultConfig()
-	c.DataDir = dataDir
-	c.SecurePort = 0
-	c.UnsafeNoFsync = true
-	c.Logger = slog.New(slog.DiscardHandler)
-	c.ContainerRuntime = "simulated"
+	c := server.ScratchConfig(dataDir)
 	c.PodSimulation = server.SimulateReady
-	c.Controllers = append(c.Controllers, "-host-ports") // runs would compete for the ports
 	c.NoProbeDelay = true
 	t.tooNew.collectFrom(&c)
 	c.RequestTimeout = time.Hour // the script's writes wait for their turn

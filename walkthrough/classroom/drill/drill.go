@@ -56,8 +56,7 @@ func openDesk(ctx context.Context, o Options) (*play.Desk, error) {
 	return play.Open(ctx, play.Options{
 		Dir: o.Dir, PodSimulation: server.SimulateFull, SystemPods: o.Admin, BuiltIn: true,
 		Config: func(c *server.Config) {
-			c.UnsafeNoFsync = o.Dir == "" // "" is deleted on exit
-			c.RecordRequests = !o.Admin   // so that a denied request can be diagnosed
+			c.RecordRequests = !o.Admin // so that a denied request can be diagnosed
 			if o.Admin {
 				c.Nodes = 1
 				c.HideCauses = true

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -130,9 +129,11 @@ func (d *Desk) start(ctx context.Context, o *Options) error {
 
 // startMember starts the server of a directory.
 func startMember(ctx context.Context, o *Options, dir string, as settings.Membership) (*member, error) {
-	config := server.DefaultConfig()
-	config.DataDir, config.SecurePort, config.ContainerRuntime, config.Membership, config.Lab = dir, 0, "simulated", as, o.Members > 1
-	config.Logger = slog.New(slog.DiscardHandler) // the terminal is the learner's
+	config := server.ScratchConfig(dir)
+	config.UnsafeNoFsync = o.Dir == ""                      // any other directory holds a student's work
+	config.Controllers = server.DefaultConfig().Controllers // students connect to node ports and Ingresses
+	config.Membership = as
+	config.Lab = o.Members > 1
 	config.KeepStopped = true
 	config.Exercise = true
 	config.Hosted = Hosted(ctx)
@@ -221,27 +222,12 @@ func (d *Desk) Settle(ctx context.Context) error {
 				return err
 			}
 		}
-		// Revision 0 has no effects, so this waits only for controllers that were started again.
-		if err := c.Settled(ctx, 0); err != nil {
-			return fmt.Errorf("wait for the controllers to catch up: %w", err)
-		}
-		if err := c.NodesSettled(ctx); err != nil {
+		before := d.settled
+		var err error
+		d.settled, err = c.Settle(ctx, before)
+		// After new writes, several members must agree again.
+		if err != nil || !d.several || d.settled == before {
 			return err
 		}
-		newest := c.Store().Revision()
-		if newest <= d.settled {
-			return nil
-		}
-		var begun []int64 // by each command line: a heartbeat that is newer says nothing about them
-		err := c.Database().SelectContext(ctx, &begun, `SELECT DISTINCT origin FROM request WHERE revision > ? ORDER BY origin`, d.settled)
-		if err != nil {
-			return fmt.Errorf("find pending changes: %w", err)
-		}
-		for _, origin := range begun {
-			if err := c.Settled(ctx, origin); err != nil {
-				return fmt.Errorf("wait for revision %d to settle: %w", origin, err)
-			}
-		}
-		d.settled = newest
 	}
 }

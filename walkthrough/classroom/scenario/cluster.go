@@ -43,7 +43,6 @@ func openCluster(ctx context.Context, s *format.Scenario, dir string, capacity [
 	desk, err := play.Open(ctx, play.Options{
 		Dir: dir, PodSimulation: server.SimulateFull, SystemPods: true,
 		Config: func(c *server.Config) {
-			c.UnsafeNoFsync = dir == ""
 			c.Isolated = true
 			c.NodeNames = nodeNames(s)
 			c.NodeCapacity = capacity
