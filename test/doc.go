@@ -1,8 +1,3 @@
-// Package test holds what kuberow answered once and must go on answering:
-// scripts of real kubectl sessions (testdata/script, run with testscript) and
-// their outputs. README.md here says how to record and replay them.
-//
-// The clients are real: kubectl is upstream's, built by kubectl/VERSION; pods
-// run on a real Docker engine where one answers, from images that the tests make
-// themselves.
+// Package test runs the kuberow binary with real clients. It has the scripts in testdata/script, the replays of the
+// transcripts and recordings, and the tests of the manual. README.md describes it and the suites below it.
 package test

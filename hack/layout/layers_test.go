@@ -15,53 +15,71 @@ import (
 
 const repository = "../.."
 
-// folder is an entry in the drawing of the layers in docs/architecture.md.
-type folder struct {
-	layer    string
-	position int // in reading order
-}
+// layers holds the folders that docs/architecture.md lists, from the top one to the bottom one.
+type layers []string
 
-// drawing maps import paths to their entries.
-type drawing map[string]folder
-
-func readDrawing(t *testing.T) drawing {
+func readLayers(t *testing.T) layers {
 	t.Helper()
 	page, err := os.ReadFile(repository + "/docs/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(page), "\n## Layers\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-
-	folders := drawing{}
-	var layers []string
-	for line := range strings.Lines(section) {
-		cells := strings.Split(line, "│")
-		if len(cells) != 4 {
-			continue
-		}
-		if name := strings.TrimSpace(cells[1]); name != "" {
-			layers = append(layers, name)
-		}
-		for name := range strings.FieldsSeq(cells[2]) {
-			folders["kuberow/"+name] = folder{layer: layers[len(layers)-1], position: len(folders)}
-		}
+	list := regexp.MustCompile("(?s)\n## Layers\n.*?```text\n(.*?)```").FindSubmatch(page)
+	if list == nil {
+		t.Fatal("docs/architecture.md has no list of layers")
 	}
-	want := []string{"Command line", "Tools", "Server", "Kubernetes", "Storage", "Base"}
-	if !slices.Equal(layers, want) {
-		t.Fatalf("docs/architecture.md draws the layers %q, want %q", layers, want)
-	}
-	return folders
+	return parseLayers(string(list[1]))
 }
 
-// find returns the longest listed prefix of an import path.
-func (d drawing) find(pkg string) (prefix string, found bool) {
-	for prefix = pkg; prefix != "."; prefix = path.Dir(prefix) {
-		if _, listed := d[prefix]; listed {
-			return prefix, true
+// parseLayers reads lines of folders and their description. Indented folders replace the folder above them, so that
+// each of its packages must be in one of them.
+func parseLayers(list string) (all layers) {
+	var parent string
+	for line := range strings.Lines(list) {
+		names, _, _ := strings.Cut(strings.TrimSpace(line), "  ")
+		for name := range strings.SplitSeq(names, ", ") {
+			if !strings.HasPrefix(line, " ") {
+				parent = name
+				all = append(all, name)
+				continue
+			}
+			all = slices.DeleteFunc(all, func(folder string) bool { return folder == parent })
+			all = append(all, path.Join(parent, name))
 		}
 	}
-	return "", false
+	return all
+}
+
+// position returns the index of a package's folder, or -1.
+func (l layers) position(pkg string) int {
+	return slices.IndexFunc(l, func(folder string) bool { return strings.HasPrefix(pkg+"/", "kuberow/"+folder+"/") })
+}
+
+// violations describes each package that is in no layer or imports a higher one, and each layer without a package.
+func (l layers) violations(imports map[string][]string) (found []string) {
+	used := map[int]bool{}
+	for pkg, imported := range imports {
+		from := l.position(pkg)
+		if pkg == "kuberow" { // main.go links the product, which begins with the commands
+			from = slices.Index(l, "cli")
+		}
+		if from < 0 {
+			found = append(found, pkg+" is in no layer")
+		}
+		used[from] = true
+		for _, other := range imported {
+			if to := l.position(other); to >= 0 && to < from {
+				found = append(found, pkg+" imports "+other+", which is above it")
+			}
+		}
+	}
+	for i, folder := range l {
+		if !used[i] {
+			found = append(found, folder+" has no package")
+		}
+	}
+	slices.Sort(found)
+	return found
 }
 
 // readImports returns what each package of the root module imports outside its tests. Unlike go list, it covers every
@@ -125,47 +143,55 @@ func TestImportsOfEveryPlatformCount(t *testing.T) {
 	}
 }
 
-// internal/base is last in the drawing, so this also shows that it imports nothing else of kuberow.
 func TestImportsFollowTheLayers(t *testing.T) {
-	folders := readDrawing(t)
-	used := map[string]bool{}
-	for pkg, imports := range readImports(t, os.DirFS(repository)) {
-		if pkg == "kuberow" { // main.go, which nothing can import
-			continue
-		}
-		from, found := folders.find(pkg)
-		if !found {
-			t.Errorf("%s is in no layer of docs/architecture.md", pkg)
-			continue
-		}
-		used[from] = true
-		for _, imported := range imports {
-			to, found := folders.find(imported)
-			if found && folders[to].position < folders[from].position {
-				t.Errorf("%s (%s) imports %s (%s), which comes before it in docs/architecture.md",
-					pkg, folders[from].layer, imported, folders[to].layer)
-			}
-		}
-	}
-	for name := range folders {
-		if !used[name] {
-			t.Errorf("docs/architecture.md draws %s, which has no package", name)
-		}
-	}
-	if last := folders["kuberow/internal/base"].position; last != len(folders)-1 {
-		t.Error("internal/base is not the last folder of the drawing")
+	for _, violation := range readLayers(t).violations(readImports(t, os.DirFS(repository))) {
+		t.Errorf("%s; see the layers in docs/architecture.md", violation)
 	}
 }
 
-func TestTheGuideListsEachInternalFolderInItsLayer(t *testing.T) {
-	guide, err := os.ReadFile(repository + "/internal/README.md")
-	if err != nil {
-		t.Fatal(err)
+func TestViolationsOfTheLayersAreFound(t *testing.T) {
+	listed := parseLayers("test, cli  top\nlow  bottom\n  model  first\n  base, empty  second\n")
+	got := listed.violations(map[string][]string{
+		"kuberow":             {"kuberow/cli", "kuberow/test"},
+		"kuberow/test":        {"kuberow/cli", "fmt"},
+		"kuberow/cli/sub":     {"kuberow/cli", "kuberow/low/base/file"},
+		"kuberow/client":      nil,
+		"kuberow/low/model":   {"kuberow/low/base", "kuberow/cli/sub"},
+		"kuberow/low/base":    {"kuberow/low/model"},
+		"kuberow/low/another": nil,
+	})
+	want := []string{
+		"kuberow imports kuberow/test, which is above it",
+		"kuberow/client is in no layer",
+		"kuberow/low/another is in no layer",
+		"kuberow/low/base imports kuberow/low/model, which is above it",
+		"kuberow/low/model imports kuberow/cli/sub, which is above it",
+		"low/empty has no package",
 	}
-	for pkg, drawn := range readDrawing(t) {
-		row := regexp.MustCompile(`(?m)^\| ` + drawn.layer + ` \|[^|]*` + "`" + path.Base(pkg) + "`")
-		if path.Dir(pkg) == "kuberow/internal" && !row.Match(guide) {
-			t.Errorf("internal/README.md does not list %s in the layer %s", path.Base(pkg), drawn.layer)
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A README lists the folders directly below it, and those below each indented folder of the layers.
+func TestEachLayerListsItsPackages(t *testing.T) {
+	listed := readLayers(t)
+	for pkg := range readImports(t, os.DirFS(repository)) {
+		position := listed.position(pkg)
+		if position < 0 {
+			continue
+		}
+		folder := listed[position]
+		top, _, _ := strings.Cut(folder, "/")
+		guide, err := os.ReadFile(path.Join(repository, top, "README.md"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		below, isBelow := strings.CutPrefix(pkg, "kuberow/"+folder+"/")
+		name, _, _ := strings.Cut(below, "/")
+		isDetail := name == "internal" || path.Base(folder) == "internal" || folder == "walkthrough/manual"
+		if isBelow && !isDetail && !regexp.MustCompile("[`[]"+name+`\b`).Match(guide) {
+			t.Errorf("%s/README.md does not list %s", top, name)
 		}
 	}
 }
