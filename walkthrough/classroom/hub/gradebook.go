@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -17,7 +18,7 @@ import (
 type gradebook struct {
 	grades  map[int64][]grade // see byAssignment
 	zeros   bool              // for missing work after the student's deadline
-	columns []lab.GradebookColumn
+	columns []lms.Column
 	notes   []string
 }
 
@@ -37,7 +38,7 @@ func (h *hub) serveGradebook(_ http.ResponseWriter, r *http.Request, a *assignme
 	if err != nil {
 		return nil, err
 	}
-	b.add(lab.GradebookColumn{Names: a.headings(), Only: true, Heading: query.Get("column"), Scale: scale}, a)
+	b.add(lms.Column{Names: a.headings(), Only: true, Heading: query.Get("column"), Scale: scale}, a)
 	return b.fill(r.Body)
 }
 
@@ -58,11 +59,11 @@ func (h *hub) serveCourseGradebook(_ http.ResponseWriter, r *http.Request) (any,
 			assignments = append(assignments, h.assignment(id))
 		}
 		if by == "week" && g.OpensAt != 0 && assignments != nil {
-			b.add(lab.GradebookColumn{Names: []string{g.Label, g.Label + ": " + g.Title}}, assignments...)
+			b.add(lms.Column{Names: []string{g.Label, g.Label + ": " + g.Title}}, assignments...)
 			continue
 		}
 		for _, a := range assignments {
-			b.add(lab.GradebookColumn{Names: a.headings()}, a)
+			b.add(lms.Column{Names: a.headings()}, a)
 		}
 	}
 	return b.fill(r.Body)
@@ -90,7 +91,7 @@ func (a *assignment) fullMarks(grades []grade) float64 {
 
 // total is one student's sum in a column.
 type total struct {
-	lab.Score
+	lms.Score
 	hasEntry, stillOpen bool
 	counts              bool     // at least one assignment does for this student
 	excusedFrom         []string // the names of assignments
@@ -119,7 +120,7 @@ func (t *total) add(g *grade, worth float64) {
 }
 
 // add appends a column with the sums of at least one assignment, unless it has nothing to enter.
-func (b *gradebook) add(column lab.GradebookColumn, assignments ...*assignment) {
+func (b *gradebook) add(column lms.Column, assignments ...*assignment) {
 	totals := make([]total, len(b.grades[assignments[0].ID]))
 	var unknown []string
 	for _, a := range assignments {

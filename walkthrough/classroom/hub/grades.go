@@ -3,6 +3,7 @@ package hub
 import (
 	"slices"
 
+	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -29,7 +30,7 @@ type grade struct {
 	StartedAt int64     `json:"startedAt"`
 	Recovery  *recovery `json:"recovery"` // nil unless a container was lost
 
-	person      lab.Person
+	person      lms.Person
 	record      record
 	submissions []submissionRow
 	counted     submissionRow // the zero value if there is none

@@ -12,13 +12,13 @@ import (
 	"github.com/jmoiron/sqlx"
 	"golang.org/x/text/unicode/norm"
 
-	"kuberow/walkthrough/classroom/lab"
+	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/submission"
 )
 
 // member is a student on the roster. No two share an account, and no two who are in the class share a name.
 type member struct {
-	lab.Person
+	lms.Person
 	ID      int64 `json:"id"` // 0 until it is stored
 	Removed bool  `json:"removed"`
 }
@@ -30,7 +30,7 @@ func (h *hub) members() ([]member, error) {
 }
 
 // tidy normalizes and validates what was entered about a person.
-func tidy(p lab.Person) (lab.Person, error) {
+func tidy(p lms.Person) (lms.Person, error) {
 	for _, field := range []*string{&p.Name, &p.Email, &p.Login, &p.Number} {
 		*field = norm.NFC.String(strings.Join(strings.Fields(*field), " "))
 		if field != &p.Name && *field != "" && submission.CheckStudent(*field) != nil {
@@ -67,7 +67,7 @@ func (h *hub) checkRoom(more int) error {
 
 // enroll adds a student who knows the code. login is empty without single sign-on.
 func (h *hub) enroll(name, login string) (*student, error) {
-	p, err := tidy(lab.Person{Name: name, Login: login})
+	p, err := tidy(lms.Person{Name: name, Login: login})
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"kuberow/walkthrough/classroom/lab"
+	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/submission"
 )
 
@@ -29,7 +29,7 @@ type otherName struct {
 	InFile string `json:"inFile"`
 }
 
-func (h *hub) importRoster(roster *lab.Roster, preview bool) (*rosterPlan, error) {
+func (h *hub) importRoster(roster *lms.Roster, preview bool) (*rosterPlan, error) {
 	people, err := roster.People()
 	if err != nil {
 		return nil, err
@@ -58,9 +58,9 @@ func (h *hub) importRoster(roster *lab.Roster, preview bool) (*rosterPlan, error
 }
 
 // planImport also recognizes each person by the name under which an earlier release would have imported them.
-func planImport(people []lab.Person, formerNames []string, existing []member) (*rosterPlan, error) {
+func planImport(people []lms.Person, formerNames []string, existing []member) (*rosterPlan, error) {
 	plan := new(rosterPlan)
-	listed := map[int64]lab.Person{} // by the ID of the member
+	listed := map[int64]lms.Person{} // by the ID of the member
 	for i, p := range people {
 		former := p
 		former.Name = formerNames[i]
@@ -108,7 +108,7 @@ func planImport(people []lab.Person, formerNames []string, existing []member) (*
 	return plan, nil
 }
 
-func (plan *rosterPlan) merge(m member, p lab.Person) {
+func (plan *rosterPlan) merge(m member, p lms.Person) {
 	merged := m
 	merged.Email = cmp.Or(p.Email, m.Email)
 	if hasAddedDomain := strings.HasPrefix(m.Login, p.Login+"@"); !hasAddedDomain { // as a proxy needs
@@ -129,7 +129,7 @@ func (plan *rosterPlan) merge(m member, p lab.Person) {
 func differ(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
 
 // matchesOf finds a person by an account, or else by name among those whose accounts do not contradict it.
-func matchesOf(p lab.Person, existing []member) []member {
+func matchesOf(p lms.Person, existing []member) []member {
 	var byAccount, byName, removed []member
 	for _, m := range existing {
 		switch {
@@ -152,8 +152,8 @@ func matchesOf(p lab.Person, existing []member) []member {
 }
 
 // distinctName adds an account to a name that someone else has too.
-func distinctName(p lab.Person, people []lab.Person, existing []member) string {
-	inFile := func(other lab.Person) bool { return other != p && strings.EqualFold(other.Name, p.Name) }
+func distinctName(p lms.Person, people []lms.Person, existing []member) string {
+	inFile := func(other lms.Person) bool { return other != p && strings.EqualFold(other.Name, p.Name) }
 	inClass := func(m member) bool { return m.hasName(p.Name) }
 	if slices.ContainsFunc(people, inFile) || slices.ContainsFunc(existing, inClass) {
 		return describe(p)
@@ -167,7 +167,7 @@ func (m member) plainName() string {
 	return name
 }
 
-func describe(p lab.Person) string {
+func describe(p lms.Person) string {
 	if strings.Contains(p.Name, p.Account()) {
 		return p.Name
 	}

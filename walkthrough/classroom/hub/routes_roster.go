@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"kuberow/walkthrough/classroom/lab"
+	"kuberow/walkthrough/classroom/internal/lms"
 )
 
 // addRosterRoutes adds those that decide who is in the class, or reveal a key.
@@ -44,7 +44,7 @@ func (h *hub) addRosterRoutes(teacher staffRoutes) {
 
 func (h *hub) addAssistantRoutes(teacher staffRoutes) {
 	teacher.add("POST", "assistants", func(_ http.ResponseWriter, r *http.Request) (any, error) {
-		p, err := decode[lab.Person](r)
+		p, err := decode[lms.Person](r)
 		if err != nil {
 			return nil, err
 		}
@@ -76,21 +76,21 @@ func (h *hub) addAssistantRoutes(teacher staffRoutes) {
 }
 
 // requestedRoster reads the file in the body. A parameter such as email=3 chooses the column of a field.
-func requestedRoster(r *http.Request) (*lab.Roster, error) {
+func requestedRoster(r *http.Request) (*lms.Roster, error) {
 	file, err := io.ReadAll(r.Body)
 	if err != nil {
 		return nil, err
 	}
 	query := r.URL.Query()
-	chosen := map[lab.RosterField]int{}
-	for _, field := range lab.RosterFields() {
+	chosen := map[lms.Field]int{}
+	for _, field := range lms.Fields() {
 		if text := query.Get(string(field)); text != "" {
 			if chosen[field], err = strconv.Atoi(text); err != nil {
 				return nil, fmt.Errorf("%s must be the number of a column, or 0 for none, got %q", field, text)
 			}
 		}
 	}
-	roster, err := lab.OpenRoster(file, query.Get("encoding"), chosen)
+	roster, err := lms.OpenRoster(file, query.Get("encoding"), chosen)
 	if err != nil {
 		return nil, rosterError(err)
 	}
@@ -122,7 +122,7 @@ func (h *hub) serveImport(_ http.ResponseWriter, r *http.Request) (any, error) {
 
 // editMember adds a student if id is 0.
 func (h *hub) editMember(r *http.Request, id int64) error {
-	p, err := decode[lab.Person](r)
+	p, err := decode[lms.Person](r)
 	if err != nil {
 		return err
 	}

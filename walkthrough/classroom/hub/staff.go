@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"kuberow/walkthrough/classroom/lab"
+	"kuberow/walkthrough/classroom/internal/lms"
 )
 
 // staff is a row of the table assistant, or the teacher, whose ID is 0.
@@ -78,7 +78,7 @@ func (h *hub) changeAssistants(statement string, args ...any) error {
 }
 
 // addAssistant needs h.roster.
-func (h *hub) addAssistant(p lab.Person) (link string, err error) {
+func (h *hub) addAssistant(p lms.Person) (link string, err error) {
 	if p, err = tidy(p); err != nil {
 		return "", err
 	}

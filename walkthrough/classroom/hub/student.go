@@ -11,7 +11,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"kuberow/walkthrough/classroom/hub/workspace"
-	"kuberow/walkthrough/classroom/lab"
+	"kuberow/walkthrough/classroom/internal/lms"
 )
 
 // student is a row of its table, and the state of the student's container.
@@ -73,11 +73,11 @@ func (s *student) setKey(key string) {
 	s.token = fmt.Sprintf("%.16x", sha256.Sum256([]byte("ripple "+key)))
 }
 
-func (s *student) person() lab.Person {
-	return lab.Person{Name: s.Name, Email: s.Email, Login: s.Login, Number: s.Number}
+func (s *student) person() lms.Person {
+	return lms.Person{Name: s.Name, Email: s.Email, Login: s.Login, Number: s.Number}
 }
 
-func (s *student) setPerson(p lab.Person) {
+func (s *student) setPerson(p lms.Person) {
 	s.Name = p.Name
 	s.Email = p.Email
 	s.Login = p.Login

@@ -66,7 +66,7 @@ func (g *Gradebook) Fill(c *Class, log io.Writer) error {
 }
 
 // Enter is [Gradebook.Fill] for scores that need not come from the grader. They are out of maximum.
-func (g *Gradebook) Enter(scores []Score, maximum float64, log io.Writer) error {
+func (g *Gradebook) Enter(scores []lms.Score, maximum float64, log io.Writer) error {
 	report := g.book.Fill(scores, maximum)
 	filled, err := g.book.Bytes()
 	if err == nil {
@@ -84,12 +84,9 @@ func (g *Gradebook) Enter(scores []Score, maximum float64, log io.Writer) error 
 	return err
 }
 
-// GradebookColumn is what [FillGradebook] enters in one column.
-type GradebookColumn = lms.Column
-
 // FillGradebook returns a copy of an exported gradebook with the scores of a roster's students, in any number of
 // columns. It reports to log what it could not fill in.
-func FillGradebook(exported []byte, columns []GradebookColumn, log io.Writer) ([]byte, error) {
+func FillGradebook(exported []byte, columns []lms.Column, log io.Writer) ([]byte, error) {
 	filled, report, err := lms.FillColumns(exported, columns)
 	if err != nil {
 		return nil, fmt.Errorf("fill in the gradebook: %w", err)

@@ -10,29 +10,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/submission"
 )
-
-type (
-	// Person is a student of a roster.
-	Person = lms.Person
-	// Roster is a file that lists students.
-	Roster = lms.Roster
-	// RosterField is a part of a [Person] that one column of a [Roster] holds.
-	RosterField = lms.Field
-	// Score is what [Gradebook.Enter] enters for one student.
-	Score = lms.Score
-)
-
-// RosterFields returns the fields for which [OpenRoster] accepts a column.
-func RosterFields() []RosterField { return lms.Fields() }
-
-// OpenRoster reads the students of a gradebook, and takes some fields from chosen columns. Columns count from 1, and
-// 0 means none. codePage, such as "Windows 1252", applies unless the file is Unicode.
-func OpenRoster(file []byte, codePage string, chosen map[RosterField]int) (*Roster, error) {
-	return lms.OpenRoster(file, codePage, chosen)
-}
 
 // GradeEach returns one outcome per file, in order. They keep their Marks, for [Class.Compare].
 func (l *Lab) GradeEach(ctx context.Context, files [][]byte, each time.Duration) ([]Handin, error) {
