@@ -24,10 +24,8 @@ func (s *Shell) Talk(ctx context.Context, in *os.File) error {
 	if term.IsTerminal(int(in.Fd())) {
 		return s.interact(ctx, in)
 	}
-	lines := bufio.NewReader(textfile.NewReader("standard input", in))
-	readLine := func(bool) (string, error) {
-		return await(ctx, func() (string, error) { return lines.ReadString('\n') })
-	}
+	nextLine := linesOf(in)
+	readLine := func(bool) (string, error) { return await(ctx, nextLine) }
 	var failed error
 	for {
 		text, err := readInput(readLine)
@@ -44,6 +42,21 @@ func (s *Shell) Talk(ctx context.Context, in *os.File) error {
 		if err != nil {
 			return failed
 		}
+	}
+}
+
+// linesOf returns a function that reads the next line. As in a file, a lone CR ends a line only if there is no LF.
+func linesOf(in io.Reader) func() (string, error) {
+	lines := bufio.NewReader(textfile.NewReader("standard input", in))
+	first := true
+	return func() (string, error) {
+		line, err := lines.ReadString('\n')
+		if first && errors.Is(err, io.EOF) {
+			lines.Reset(strings.NewReader(strings.ReplaceAll(line, "\r", "\n")))
+			line, err = lines.ReadString('\n')
+		}
+		first = false
+		return line, err
 	}
 }
 

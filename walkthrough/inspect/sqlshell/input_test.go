@@ -51,6 +51,8 @@ func TestPipedInput(t *testing.T) {
 		{"SELECT nonsense;\nSELECT 2;", "2\n", "failed"},
 		{"\ufeff.timeout 1 \r\nSELECT 1; \r\n", "1\n", ""},
 		{"\xff\xfe" + strings.Join(strings.Split("SELECT 1;\r\n", ""), "\x00") + "\x00", "1\n", ""},
+		{"-- comment\r.timeout 1\rSELECT 1;\rSELECT 2", "1\n2\n", ""},
+		{"SELECT 1;\nSELECT length('a\rb'), instr('a\rb', char(13))", "1\n3,2\n", ""},
 		{"SELECT 1\nWHERE 'caf\xe9';", "", "UTF-8"},
 	} {
 		s, out := openCSV(t, tempFile(t, ""))
