@@ -45,12 +45,13 @@ func mentions(t *testing.T, pattern string) map[string]string {
 	t.Helper()
 	expression := regexp.MustCompile(pattern)
 	extensions := strings.Fields(".go .md .yaml .txt .sql .html .js .svg")
+	skipped := []string{"bin", "node_modules", "testdata"}
 	found := map[string]string{}
 	err := fs.WalkDir(repository, ".", func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && file != "." && (entry.Name()[0] == '.' || entry.Name() == "testdata" || file == "bin"):
+		case entry.IsDir() && file != "." && (entry.Name()[0] == '.' || slices.Contains(skipped, entry.Name())):
 			return fs.SkipDir
 		case !slices.Contains(extensions, path.Ext(file)) || strings.HasSuffix(file, "_test.go"):
 			return nil

@@ -171,7 +171,7 @@ func TestClashOfNamesIsRejected(t *testing.T) {
 	expectTitles(t, pods, "Lab: Pods")
 	for want, arguments := range map[string][]string{
 		"1/week and 2/week would both be":  {pods, services},
-		`2/week would replace "Lab: Pods"`: {"2", services},
+		`2/week would replace "Lab: Pods"`: {"lesson-2", services},
 	} {
 		_, err := open(t.Context(), Config{File: "class.db", Assign: arguments, Log: io.Discard})
 		if !strings.Contains(fmt.Sprint(err), want) {
