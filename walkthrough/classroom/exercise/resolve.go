@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"kuberow/internal/base/archive"
+	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/scenario/format"
 )
 
@@ -21,8 +22,7 @@ import (
 func BuiltInName(ctx context.Context, text string) (Name, bool, error) {
 	name, ok := parse(text)
 	if ok && holdsExercise(ctx, text) {
-		return Name{}, false, fmt.Errorf("%s is both a built-in name and a path that holds an exercise; "+
-			"write ./%[1]s for the path, or move it elsewhere to use the built-in exercise", text)
+		return Name{}, false, lab.AmbiguousName(text)
 	}
 	return name, ok, nil
 }

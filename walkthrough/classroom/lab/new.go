@@ -36,7 +36,7 @@ func NewFrom(dir, builtIn string) error {
 }
 
 func copyLab(dir string, source fs.FS, folder string) error {
-	if name := filepath.Base(dir); IsReserved(name) {
+	if name := filepath.Base(dir); slices.Contains(Names(), name) {
 		return fmt.Errorf("%s is the name of a built-in lab; choose another", name)
 	}
 	if used, err := archive.HasContent(dir); used || err != nil && exists(dir) {

@@ -81,13 +81,17 @@ func TestPackedExamHasNoAnswers(t *testing.T) {
 	})
 }
 
-func TestOwnLabHidesAnUnreservedName(t *testing.T) {
-	for name, wantOwn := range map[string]bool{"ckad": true, "repair": false} {
+func TestOwnLabWithABuiltInNameNeedsItsPath(t *testing.T) {
+	for _, name := range []string{"ckad", "repair"} {
 		t.Chdir(filepath.Dir(writeQuiz(t, name)))
-		l, err := Open(t.Context(), name)
+		_, err := Open(t.Context(), name)
+		if err == nil || !strings.Contains(err.Error(), "write ./"+name) {
+			t.Errorf("%s: got %v, want an error that names the path", name, err)
+		}
+		l, err := Open(t.Context(), "./"+name)
 		must(t, err)
-		if own := l.Title() == "Quiz"; own != wantOwn {
-			t.Errorf("%s opens %q", name, l.Title())
+		if l.Title() != "Quiz" {
+			t.Errorf("./%s opens %q", name, l.Title())
 		}
 		must(t, os.Remove(filepath.Join(name, "task.md")))
 		_, err = Open(t.Context(), name) // a folder without a lab hides nothing

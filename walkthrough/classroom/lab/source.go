@@ -71,12 +71,21 @@ type wrong struct {
 }
 
 // Open reads a built-in lab by its name, or else a folder, an archive or a Git repository.
-// A path that holds a lab hides the built-in lab of that name, unless the name is reserved.
+// ./X is always a path.
 func Open(ctx context.Context, from string) (*Lab, error) {
-	if IsReserved(from) || slices.Contains(Names(), from) && !holdsLab(ctx, from) {
-		return OpenBuiltIn(from)
+	if !slices.Contains(Names(), from) {
+		return OpenSource(ctx, from)
 	}
-	return OpenSource(ctx, from)
+	if holdsLab(ctx, from) {
+		return nil, AmbiguousName(from)
+	}
+	return OpenBuiltIn(from)
+}
+
+// AmbiguousName is the error for a built-in name that is also the path of an exercise.
+func AmbiguousName(name string) error {
+	return fmt.Errorf("%s is both a built-in name and a path that holds an exercise; "+
+		"write ./%[1]s for the path, or move it elsewhere to use the built-in exercise", name)
 }
 
 // OpenSource reads a folder, an archive or a Git repository, even if a built-in lab has its name.
@@ -108,12 +117,6 @@ func OpenBuiltIn(name string) (*Lab, error) {
 		l.builtIn = true
 	}
 	return l, err
-}
-
-// IsReserved reports whether a name always means a built-in lab. The list cannot grow, because teachers may already
-// have a lab with any other name.
-func IsReserved(name string) bool {
-	return slices.Contains([]string{"detective", "repair", "rollout", "split"}, name)
 }
 
 func holdsLab(ctx context.Context, path string) bool {
