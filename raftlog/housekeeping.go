@@ -225,18 +225,14 @@ func (n *Node) CompactHistory(ctx context.Context) error {
 	if err != nil || revision <= n.store.CompactRevision() {
 		return err
 	}
-	compact := &sqlstore.Compact{Revision: revision}
-	if n.opts.SpareChanges {
-		history, err := n.store.HistoryRevision(ctx, keep)
-		if err != nil {
-			return err
-		}
-		compact.History = &history
+	history, err := n.store.HistoryRevision(ctx, keep)
+	if err != nil {
+		return err
 	}
 	_, err = n.Propose(ctx, &sqlstore.Command{
 		Term:    term,
 		Request: sqlstore.Request{At: n.opts.Clock.Now().UnixNano(), User: "system:apiserver", Agent: "compactor", Verb: "compact"},
-		Compact: compact,
+		Compact: &sqlstore.Compact{Revision: revision, History: &history},
 	})
 	if sqlstore.CodeOf(err) == sqlstore.CodeCompacted { // somebody compacted further meanwhile
 		return nil

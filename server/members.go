@@ -58,7 +58,7 @@ type member struct {
 func (m *member) startRaft(ctx context.Context, log *slog.Logger) (err error) {
 	o := raftlog.Options{
 		Logger: log, Clock: m.clock, RetainRevisions: m.config.RetainRevisions,
-		NoCheckQuorum: m.config.Lab, SpareChanges: m.config.SpareChanges,
+		NoCheckQuorum: m.config.Lab,
 	}
 	switch m.config.Mode {
 	case settings.Deterministic: // housekeeping is part of each turn

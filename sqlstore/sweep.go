@@ -13,7 +13,7 @@ import (
 // It walks kv upward, from where it stopped to compact_revision. A row is in the way when the next row of its key is at or
 // below compact_revision too; that next row names it in prev_id. So each row that is walked over deletes the one that it
 // replaced; a tombstone goes as well. What stays at or below compact_revision is what a read at exactly compact_revision
-// would see. With real nodes, the walk stops at an older revision, and heartbeats.go does the rest.
+// would see. If Compact.History names an older revision, the walk stops there, and heartbeats.go does the rest.
 //
 // A request stays while a row that it wrote is there, while a key that it created lives or its tombstone is there, or while a
 // request that it caused is there. Each of these ends here and nowhere else, so each deletion looks whether its request was waiting for

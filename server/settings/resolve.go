@@ -143,7 +143,6 @@ func (s *Settings) complete(host Host) (err error) {
 	s.Hints = !s.NoHints && !realNodes
 	s.OfferSystemPods = s.CommandLine && s.Mode.Live() && !s.SystemPods && !s.HasImportedObjects()
 	s.ClockMoves = !realNodes // real nodes would get certificates and tokens from the future
-	s.SpareChanges = realNodes || s.Mode == Imported
 	return nil
 }
 

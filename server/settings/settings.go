@@ -45,7 +45,6 @@ type Settings struct {
 	Hints           bool // warn kubectl's user about what works differently from a real cluster
 	OfferSystemPods bool // the user could restart with --system-pods
 	ClockMoves      bool // kuberow clock works
-	SpareChanges    bool // heartbeats do not count against --retain-revisions
 	Webhooks        bool // the server may call the conversion webhooks that objects name
 
 	Memory   Memory

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/base/dbfile"
 	"kuberow/internal/base/screen"
 )
 
@@ -15,7 +16,7 @@ func (r *Ripple) heading(ctx context.Context, db sqlx.QueryerContext, width int)
 		return screen.Wrap("The writes of this command were compacted.", "", width), nil
 	}
 	var compacted int64
-	if err := sqlx.GetContext(ctx, db, &compacted, `SELECT compact_revision FROM store`); err != nil {
+	if err := sqlx.GetContext(ctx, db, &compacted, `SELECT `+dbfile.OldestRevision+` FROM store`); err != nil {
 		return "", fmt.Errorf("read where the history begins: %w", err)
 	}
 	if r.began >= compacted {
