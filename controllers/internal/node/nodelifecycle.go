@@ -42,6 +42,7 @@ func NodeLifecycle(f Fleet) reconcile.Controller {
 	// Signs of life from before this process began to listen count as from then. It begins anew when the machine slept, or
 	// when its clock was moved: real Kubernetes measures the silence by a clock that such things do not touch.
 	var began, looked time.Time
+	var locks outages
 	return reconcile.Controller{
 		Name:    "node-lifecycle-controller",
 		Account: "node-controller",
@@ -57,9 +58,12 @@ func NodeLifecycle(f Fleet) reconcile.Controller {
 			if began.IsZero() || due.Has(reconcile.Key{}) {
 				if v.Now().Sub(looked) > factor*pause {
 					began = v.Now()
+				} else {
+					locks.note(looked, v.Now(), reconcile.BlockedWrites(v))
 				}
 				looked = v.Now()
 			}
+			graceStart := locks.graceStart(v.Now(), factor*gracePeriod)
 			var out reconcile.Outcome
 			nodes := reconcile.Readable[*corev1.Node](v, reconcile.Nodes, "")
 			zones := countZones(nodes)
@@ -68,7 +72,7 @@ func NodeLifecycle(f Fleet) reconcile.Controller {
 				switch {
 				case due.Has(reconcile.Key{}):
 					reconcile.Isolate(v, &out, reconcile.ObjectKey(reconcile.Nodes, node), func() {
-						silent := v.Now().Sub(lastSign(v, node, began)) > factor*gracePeriod
+						silent := lastSign(v, node, began).Before(graceStart)
 						switch {
 						case silent && watchNode(v, k, node, &out):
 						case due.Has(k):

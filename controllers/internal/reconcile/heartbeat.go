@@ -47,3 +47,12 @@ func (h Heartbeats) LastHeartbeat(v View, resource Resource, obj runtime.Object)
 	}
 	return v.Now() // the view is ahead of the changes that the runner has read
 }
+
+// BlockedWrites returns a counter that grows while another program's lock keeps heartbeats from being stored.
+func BlockedWrites(v View) int64 {
+	view, ok := v.(*storeView)
+	if !ok {
+		return 0
+	}
+	return view.runner.cfg.Store.BlockedWrites()
+}

@@ -33,6 +33,7 @@ type Store interface {
 	Changes(ctx context.Context, after int64, limit int) ([]*sqlstore.Change, error)
 	Wait(ctx context.Context, after int64) error
 	Reader() *sqlx.DB
+	BlockedWrites() int64
 }
 
 // Config is what a Runner is made of. Store, Client, Registry and Cluster are needed.
