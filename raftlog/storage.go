@@ -36,11 +36,13 @@ type storage struct {
 	reformed bool   // conf is newer than the file's
 	bytes    int64  // of all entries' data
 	rows     uint64 // the newest entry of raft_log
+	stale    bool   // compacted has to be read again
 
 	mu sync.Mutex
 	// guarded by mu; who writes is the only one that changes them, but for last and tail, and reads them without it
 	applied, appliedTerm        uint64
 	heard                       uint64        // applied, as far as Raft has heard: it may still read what comes after it
+	compacted                   uint64        // sqlstore.Tx.CompactedIndex
 	conf                        *pb.ConfState // as of applied
 	snapshotIndex, snapshotTerm uint64        // the entry before the first
 	last, lastTerm              uint64        // the newest entry; the snapshot's when the log is empty
@@ -65,7 +67,7 @@ type confState struct {
 func load(db querier) (s *storage, member uint64, incarnation uint64, err error) {
 	var term, vote, commit uint64
 	var conf string
-	s = &storage{db: db}
+	s = &storage{db: db, stale: true}
 	err = db.Each(`SELECT member_id, incarnation, term, vote, commit_index, applied_index, snapshot_index, snapshot_term, log_bytes, conf_state FROM raft_state`,
 		nil, func(r *sql.Rows) error {
 			return r.Scan(&member, &incarnation, &term, &vote, &commit, &s.applied, &s.snapshotIndex, &s.snapshotTerm, &s.bytes, &conf)
@@ -369,6 +371,11 @@ func (s *storage) truncate(tx *sqlstore.Tx, keep retention) error {
 	if err != nil && !errors.Is(err, errEnough) {
 		return fmt.Errorf("read the oldest entries: %w", err)
 	}
+	return s.cut(tx, index, term, bytes)
+}
+
+// cut deletes the entries up to index, whose term is given. bytes is the size of the rest.
+func (s *storage) cut(tx *sqlstore.Tx, index, term uint64, bytes int64) error {
 	if err := tx.Exec(`DELETE FROM raft_log WHERE idx <= ?`, int64(index)); err != nil {
 		return err
 	}

@@ -20,6 +20,7 @@ type work struct {
 	copy  *incoming       // the file of its snapshot
 
 	progress []Progress // or the rows of raft_progress, and no message
+	empty    bool       // or nothing but what ends every transaction
 }
 
 // workOf tells a work from a message to another member. Entries and changes of the membership hold for Raft from here on.
@@ -42,6 +43,9 @@ func (n *Node) workOf(m *pb.Message) (w work, ok bool) {
 
 // carryOut writes into the open transaction.
 func (n *Node) carryOut(tx *sqlstore.Tx, w work) error {
+	if w.empty {
+		return nil
+	}
 	if w.Message == nil {
 		return writeProgress(tx, w.progress)
 	}
@@ -120,6 +124,9 @@ func (n *Node) apply(tx *sqlstore.Tx, e *pb.Entry) error {
 	res := applyCommand(tx, e, cmd)
 	if tx.Err() != nil {
 		return tx.Err()
+	}
+	if cmd.Compact != nil {
+		n.storage.stale = true
 	}
 	if cmd.ID.Member != n.member && res.Succeeded {
 		n.timeLease(cmd, res)

@@ -119,6 +119,7 @@ func (n *Node) write(w *writer) {
 				_ = n.raw.Step(m) // it is dropped when the term has changed since
 			}
 			n.storage.hears(n.raw.BasicStatus().Applied)
+			n.pruneSoon()
 			n.release()
 		})
 	}

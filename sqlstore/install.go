@@ -82,6 +82,7 @@ func (s *Store) replace(ctx context.Context, also func(tx *Tx) error) error {
 	for _, table := range travelling {
 		script.WriteString(copyRows("snapshot", table, `true`))
 	}
+	script.WriteString(eraseSecrets) // as the compactions that the snapshot skips would have
 	if _, err := s.writer.c.ExecContext(ctx, script.String()); err != nil {
 		return err
 	}

@@ -118,11 +118,14 @@ func (s *Store) Proposals(ctx context.Context, limit int) (ps []Proposal, err er
 }
 
 // FinishProposal writes the outcome of a proposal for the process that made it.
-// It also replaces the proposal's key, unless key is empty.
+// It also replaces the proposal's key, unless key is empty, and erases a Secret's values.
 func (s *Store) FinishProposal(ctx context.Context, id int64, key, status, reason string) error {
 	return s.Write(ctx, func(db Execer) error {
 		const update = `UPDATE proposal SET key = coalesce(nullif(?, ''), key), status = ?, error = nullif(?, '') WHERE id = ?`
 		_, err := db.ExecContext(ctx, update, key, status, reason, id)
+		if err == nil {
+			_, err = db.ExecContext(ctx, eraseSecrets+` AND id = ?`, id)
+		}
 		if err == nil { // also those of earlier proposals that were withdrawn
 			_, err = db.ExecContext(ctx, `DELETE FROM proposal_statement WHERE id <= ?`, id)
 		}
