@@ -139,7 +139,7 @@ func (c *Cluster) Excerpt(ctx context.Context, member uint64) (*raftlog.Excerpt,
 func (c *Cluster) publish(around func(http.Handler) http.Handler) error {
 	url := "https://" + net.JoinHostPort(c.config.ClientHost, strconv.Itoa(c.listeners.port))
 	options := atomicfile.Options{NoSync: c.config.UnsafeNoFsync}
-	err := writeKubeconfig(c.config.Kubeconfig(), url, c.api.keys.pki, c.config.Exercise, options)
+	err := writeKubeconfig(c.config.Kubeconfig(), url, c.api.keys.pki, options)
 	if err == nil {
 		c.listeners.serveAPI(around)
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"reflect"
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -49,9 +50,10 @@ func readKubeconfig(path string) (*clientcmdapi.Config, error) {
 	return config, nil
 }
 
-// writeKubeconfig resets kuberow's entries and the current context. It keeps other entries, which tools add to
-// whichever file KUBECONFIG names. With keepChoices, it also keeps the namespace, and a current context of this cluster.
-func writeKubeconfig(path, server string, pki *auth.PKI, keepChoices bool, o atomicfile.Options) error {
+// writeKubeconfig renews kuberow's address and credentials. It keeps other entries, which tools add to whichever file
+// KUBECONFIG names, and the user's choice of context, namespace and user. The current context must be one of this
+// cluster, because kuberow's own clients find the server through it.
+func writeKubeconfig(path, server string, pki *auth.PKI, o atomicfile.Options) error {
 	config, err := readKubeconfig(path)
 	if err != nil {
 		return err
@@ -61,18 +63,18 @@ func writeKubeconfig(path, server string, pki *auth.PKI, keepChoices bool, o ato
 	if err != nil {
 		return err
 	}
-	admin := own.Contexts[own.CurrentContext]
-	if old := config.Contexts[own.CurrentContext]; keepChoices && old != nil {
-		admin.Namespace = old.Namespace
-	}
-	if current := config.Contexts[config.CurrentContext]; !keepChoices || current == nil ||
-		current.Cluster != KubeconfigCluster {
-		config.CurrentContext = own.CurrentContext
-	}
 	maps.Copy(config.Clusters, own.Clusters)
 	maps.Copy(config.AuthInfos, own.AuthInfos)
-	maps.Copy(config.Contexts, own.Contexts)
-	if len(config.Clusters) > 1 || len(config.AuthInfos) > 1 || len(config.Contexts) > 1 || admin.Namespace != "" {
+	leadsHere := func(context string) bool {
+		return config.Contexts[context] != nil && config.Contexts[context].Cluster == KubeconfigCluster
+	}
+	if !leadsHere(own.CurrentContext) {
+		maps.Copy(config.Contexts, own.Contexts)
+	}
+	if !leadsHere(config.CurrentContext) {
+		config.CurrentContext = own.CurrentContext
+	}
+	if !reflect.DeepEqual(config, own) {
 		if text, err = clientcmd.Write(*config); err != nil {
 			return err
 		}

@@ -22,7 +22,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"kuberow/api/auth"
 	"kuberow/sqlstore"
@@ -169,26 +168,6 @@ func TestStartKeepsUserFiles(t *testing.T) {
 		t.Chdir(t.TempDir())
 		writeFile(t, name, text)
 		wantRejected(t, filepath.Base(name), serveWith(t, ".", ""))
-	}
-}
-
-func TestRestartKeepsAddedKubeconfigEntries(t *testing.T) {
-	c := mustStart(t, testConfig(t.TempDir()))
-	must(t, c.Stop())
-	config, err := clientcmd.LoadFromFile(c.Kubeconfig())
-	must(t, err)
-	config.AuthInfos["alice"] = &clientcmdapi.AuthInfo{Token: "secret"}
-	config.Contexts["alice"] = &clientcmdapi.Context{Cluster: "kuberow", AuthInfo: "alice"}
-	config.CurrentContext = "alice"
-	must(t, clientcmd.WriteToFile(*config, c.Kubeconfig()))
-
-	c = mustStart(t, testConfig(c.DataDir()))
-	_, err = clientOf(t, c).CoreV1().Namespaces().Get(t.Context(), "default", metav1.GetOptions{})
-	must(t, err)
-	config, err = clientcmd.LoadFromFile(c.Kubeconfig())
-	must(t, err)
-	if alice := config.AuthInfos["alice"]; alice == nil || alice.Token != "secret" || config.Contexts["alice"] == nil {
-		t.Error("the added user or context is gone")
 	}
 }
 

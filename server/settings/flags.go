@@ -72,7 +72,7 @@ type Flags struct {
 
 	Controllers      []string
 	KeepStopped      bool    // controllers that were stopped stay stopped after a restart
-	Exercise         bool    // a restart keeps kubectl's context and namespace, and is a pause for pods
+	Exercise         bool    // a restart is a pause for pods
 	ContainerRuntime Runtime // auto, docker, simulated, none
 	Nodes            int
 	NodeNames        []string // with SystemPods: the control plane, and then the workers; it replaces Nodes
