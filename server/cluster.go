@@ -43,7 +43,8 @@ type Cluster struct {
 	api        *apiServer
 	switches   *switches
 	listeners  *listeners
-	turns      *turns // set in deterministic mode
+	turns      *turns        // set in deterministic mode
+	ready      chan struct{} // closed when /readyz begins to succeed
 }
 
 // Settled returns when nothing is left to do that the command line of a revision began, except for timers.

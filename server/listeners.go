@@ -99,7 +99,6 @@ func (l *listeners) serveAPI(around func(http.Handler) http.Handler) {
 		go l.serve(l.newServer(around(l.api.server.LocalAdmin())), l.insecure)
 	}
 	l.onStop(l.api.drain)
-	l.api.server.SetReady()
 }
 
 func (l *listeners) newServer(handler http.Handler) *http.Server {

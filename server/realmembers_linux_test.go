@@ -14,7 +14,7 @@ func TestEveryMemberIsListedAndServesLogs(t *testing.T) {
 	const slice = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"
 	const flags = " --kubelet-timeout=1m --name=first --listen-peer-urls=https://127.0.0.1:0"
 	leader := startWith(t, t.TempDir(), "--container-runtime=none"+flags+advertised)
-	leader.awaitNodes(t.Context())
+	<-leader.ready
 	// The members share a port, so they need different loopback addresses, which only Linux has by default.
 	members := []*Cluster{leader}
 	for _, n := range []string{"2", "3"} {

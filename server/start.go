@@ -12,7 +12,8 @@ import (
 	"kuberow/tables"
 )
 
-// Start starts a cluster and returns when it is ready. ctx bounds only the start; call Stop to shut it down.
+// Start starts a cluster and returns when it serves requests; Run also waits for its nodes. ctx bounds only the start;
+// call Stop to shut it down.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
 	return start(ctx, config, nil)
 }
@@ -53,6 +54,7 @@ func assemble(ctx context.Context, life *lifecycle, config Config, moment *datad
 		life.log.Warn(w.Message, w.Attrs...)
 	}
 	c := &Cluster{lifecycle: life, storage: s, config: p.config, nodes: p.nodes, encryption: p.encryption}
+	c.ready = make(chan struct{})
 	mover := &clockMover{log: life.log, store: s.store, moving: p.sources.moving, member: s.member, leader: s.leader}
 	if err := c.followClockAndFaults(ctx, mover); err != nil {
 		return nil, err
@@ -116,6 +118,7 @@ func (c *Cluster) serveLive(ctx context.Context, mover *clockMover, hooks hooks)
 		mover.watch()
 	}
 	c.watchEncryption()
+	c.spawn(c.becomeReady)
 	return nil
 }
 
@@ -134,6 +137,7 @@ func (c *Cluster) serveDeterministic(ctx context.Context, hooks hooks) error {
 	if err := c.turns.start(ctx); err != nil {
 		return err
 	}
+	c.setReady() // the first turn has created the nodes and ServiceAccounts
 	if err := c.publish(c.turns.inTurn); err != nil {
 		return err
 	}
@@ -151,6 +155,7 @@ func (c *Cluster) serveReadOnly(ctx context.Context, hooks hooks) error {
 	if err := c.installViews(ctx); err != nil {
 		return err
 	}
+	c.setReady()
 	if err := c.publish(concurrently); err != nil {
 		return err
 	}

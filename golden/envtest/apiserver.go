@@ -68,10 +68,10 @@ No controllers run unless the environment variable ` + Controllers + ` lists the
 			if config.TooNew, err = openReport(stderr); err != nil {
 				return err
 			}
-			config.Usable = func(*server.Cluster) {
+			return server.Run(ctx, config, func(*server.Cluster) error {
 				fmt.Fprintf(stderr, "kuberow: ready; read what happens with kuberow ripple --data-dir %s (%s=DIRECTORY keeps it after the test)\n", lent.DataDir, Keep)
-			}
-			return server.Run(ctx, config, func(*server.Cluster) error { return nil })
+				return nil
+			})
 		},
 	}
 	f := c.Flags()

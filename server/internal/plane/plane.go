@@ -76,6 +76,7 @@ type Components struct {
 	runner   *controllers.Runner // nil before Switch
 	switched []string            // stopped by kuberow controllers
 	disabled []string            // by the controller manager's --controllers
+	stopped  []string            // for any reason
 	serving  context.Context     // canceled by the next outage
 	cut      context.CancelFunc
 
@@ -223,9 +224,20 @@ func (p *Components) update(change func()) {
 	if down || p.absent(nodeos.Scheduler) != nil {
 		stopped = append(stopped, scheduler.Name)
 	}
+	p.stopped = stopped
 	if p.runner != nil {
 		p.runner.Stop(stopped)
 	}
+}
+
+// Stops reports whether the control plane keeps a controller from running.
+func (p *Components) Stops(controller string) bool {
+	if p == nil {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Contains(p.stopped, controller)
 }
 
 func (p *Components) absent(name string) error {
