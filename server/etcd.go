@@ -182,7 +182,7 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 	life := &lifecycle{log: log, failed: make(chan struct{})}
 	defer func() { err = cmp.Or(err, life.stop()) }()
 	path := filepath.Join(c.DataDir, "cluster.db")
-	if err := sqlstore.CheckUnlocked(path); err != nil {
+	if err := cmp.Or(sqlstore.CheckUnlocked(path), datadir.CheckFinished(c.DataDir)); err != nil {
 		return err
 	}
 	var endpoints etcdListeners

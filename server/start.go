@@ -18,7 +18,7 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	return start(ctx, config, nil)
 }
 
-// Check returns the error with which Start would reject config, and changes nothing.
+// Check returns the error with which Start would reject the flags in config, and changes nothing.
 func Check(ctx context.Context, config Config) error {
 	life := newLifecycle(config.Logger)
 	_, err := prepare(ctx, life, config, false)
@@ -39,6 +39,10 @@ func start(ctx context.Context, config Config, moment *datadir.Moment) (*Cluster
 // assemble is the order of a start. Each step needs the result of the one before, and registers its own cleanup.
 func assemble(ctx context.Context, life *lifecycle, config Config, moment *datadir.Moment) (*Cluster, error) {
 	life.spawn(func(context.Context) { tables.All() }) // expands the views' files while the database opens
+	// This is not in prepare, because an import calls Check before it replaces an unfinished one.
+	if err := datadir.CheckFinished(config.DataDir); err != nil && !config.Ephemeral {
+		return nil, err
+	}
 	p, err := prepare(ctx, life, config, moment != nil)
 	if err != nil {
 		return nil, err

@@ -74,12 +74,18 @@ func createDatabase(dir string, build func(path string) error) (err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	return writeAtomically(path, build)
+	if err := writeAtomically(path, build); err != nil {
+		return err
+	}
+	for _, leftover := range unfinished(filepath.Dir(path)) { // until now, it kept a server from starting
+		_ = os.RemoveAll(leftover)
+	}
+	return nil
 }
 
 // writeAtomically has build write a database in a private directory, and then moves it to path if that is vacant.
 func writeAtomically(path string, build func(temporary string) error) error {
-	dir, err := os.MkdirTemp(filepath.Dir(path), ".kuberow-new-")
+	dir, err := os.MkdirTemp(filepath.Dir(path), unfinishedPrefix)
 	if err != nil {
 		return fmt.Errorf("create %s: %w", path, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"text/tabwriter"
 	"time"
 
@@ -111,7 +112,7 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 	if !s.Sealed && !o.SkipHashCheck {
 		return fmt.Errorf("restore %s: the file has no checksum; if it is a copy of cluster.db and not a truncated snapshot, add --skip-hash-check", path)
 	}
-	if there, err := os.ReadDir(o.DataDir); err == nil && len(there) > 0 {
+	if there, err := os.ReadDir(o.DataDir); err == nil && len(slices.DeleteFunc(there, isUnfinished)) > 0 {
 		return fmt.Errorf("restore %s: %s is not empty; choose a new directory with --data-dir", path, o.DataDir)
 	} else if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("restore %s: %w", path, err)

@@ -62,6 +62,10 @@ func Found(ctx context.Context, dir string, count int) ([]string, error) {
 // beginToFound chooses the members' addresses and makes their keys.
 func beginToFound(ctx context.Context, dir string, count int) (initial []byte, err error) {
 	for i := range count {
+		member := filepath.Join(dir, strconv.Itoa(i+1))
+		if err := cmp.Or(datadir.CheckFinished(dir), datadir.CheckFinished(member)); err != nil {
+			return nil, err
+		}
 		l, err := server.Listen(ctx, "127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("look for a free port: %w", err)
