@@ -115,7 +115,20 @@ func openDatabase(ctx context.Context, life *lifecycle, flags settings.Flags, lo
 		return nil, err
 	}
 	life.onStop(store.Close)
+	if err := keepOutOfGit(life, store, flags.DataDir); err != nil {
+		return nil, err
+	}
 	return &database{store: store, views: make(chan struct{})}, nil
+}
+
+// keepOutOfGit precedes the first key or object. A cluster that has them already must start even on a full disk.
+func keepOutOfGit(life *lifecycle, store *sqlstore.Store, dir string) error {
+	err := datadir.Ignore(dir)
+	if err != nil && store.Revision() > 1 {
+		life.log.Warn("Git can stage the cluster's keys and database", "error", err)
+		return nil
+	}
+	return err
 }
 
 // withoutViews is the store as the controllers see it. They query only tables.

@@ -198,6 +198,9 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 		return err
 	}
 	life.onStop(store.Close)
+	if err := keepOutOfGit(life, store, c.DataDir); err != nil {
+		return err
+	}
 	options := raftlog.Options{Logger: log, RetainRevisions: revisions}
 	node, err := raftlog.Start(context.WithoutCancel(ctx), store, options)
 	if err != nil {

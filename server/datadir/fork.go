@@ -15,6 +15,7 @@ import (
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/rest"
 	"kuberow/internal/base/dbfile"
+	"kuberow/internal/base/gitignore"
 	"kuberow/sqlstore"
 )
 
@@ -74,7 +75,13 @@ func createDatabase(dir string, build func(path string) error) (err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := writeAtomically(path, build); err != nil {
+	err = writeAtomically(path, func(temporary string) error {
+		if err := build(temporary); err != nil {
+			return err
+		}
+		return Ignore(filepath.Dir(path))
+	})
+	if err != nil {
 		return err
 	}
 	for _, leftover := range unfinished(filepath.Dir(path)) { // until now, it kept a server from starting
@@ -90,6 +97,9 @@ func writeAtomically(path string, build func(temporary string) error) error {
 		return fmt.Errorf("create %s: %w", path, err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
+	if err := gitignore.Add(dir, "*"); err != nil { // dir stays if the process is killed
+		return err
+	}
 	temporary := filepath.Join(dir, "cluster.db")
 	if err := build(temporary); err != nil {
 		return err

@@ -34,6 +34,9 @@ func Keep(dir string, stderr io.Writer) error {
 			continue
 		}
 		if err == nil {
+			err = Ignore(kept)
+		}
+		if err == nil {
 			err = Copy(context.Background(), dir, kept)
 		}
 		if err != nil {

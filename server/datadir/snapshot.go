@@ -17,6 +17,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/etcddata"
 	"kuberow/internal/base/atomicfile"
 	"kuberow/internal/base/dbfile"
+	"kuberow/internal/base/gitignore"
 	"kuberow/raftlog"
 	"kuberow/sqlstore"
 )
@@ -112,7 +113,8 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 	if !s.Sealed && !o.SkipHashCheck {
 		return fmt.Errorf("restore %s: the file has no checksum; if it is a copy of cluster.db and not a truncated snapshot, add --skip-hash-check", path)
 	}
-	if there, err := os.ReadDir(o.DataDir); err == nil && len(slices.DeleteFunc(there, isUnfinished)) > 0 {
+	isContent := func(entry os.DirEntry) bool { return !isUnfinished(entry) && entry.Name() != gitignore.File }
+	if there, err := os.ReadDir(o.DataDir); err == nil && slices.ContainsFunc(there, isContent) {
 		return fmt.Errorf("restore %s: %s is not empty; choose a new directory with --data-dir", path, o.DataDir)
 	} else if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("restore %s: %w", path, err)
@@ -140,6 +142,9 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 		}
 		if err := CopyKeys(o.PKI, temporary); err != nil {
 			return fmt.Errorf("restore %s: %w", path, err)
+		}
+		if err := Ignore(o.DataDir); err != nil { // the keys arrive before the database
+			return err
 		}
 		return atomicfile.Rename(filepath.Join(temporary, "pki"), filepath.Join(o.DataDir, "pki"))
 	})

@@ -92,6 +92,11 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 			return nil, err
 		}
 	}
+	for member := 1; member <= count; member++ {
+		if err := datadir.Ignore(filepath.Dir(pki(member))); err != nil {
+			return nil, err
+		}
+	}
 	return initial, atomicfile.Write(filepath.Join(dir, founding), initial, atomicfile.Options{})
 }
 

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
@@ -13,6 +15,7 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"kuberow/internal/base/dbfile"
+	"kuberow/internal/base/gitignore"
 )
 
 //go:embed schema.sql
@@ -29,7 +32,7 @@ const applicationID, schemaVersion = 0x6b726363, 2
 // openStore opens or creates a class's file, and keeps other processes out of it until it is closed.
 // Statements run without a context, because canceling one could close the connection that holds the lock.
 func openStore(path string) (*sqlx.DB, error) {
-	if err := dbfile.Reserve(path); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := createFile(path); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
 	if err := checkJournal(path); err != nil {
@@ -55,6 +58,19 @@ func openStore(path string) (*sqlx.DB, error) {
 		return nil, errors.Join(fmt.Errorf("open %s: %w", path, err), db.Close())
 	}
 	return db, nil
+}
+
+// createFile creates a class's empty file, which Git does not stage. It will hold everyone's sign-in keys.
+func createFile(path string) error {
+	if err := dbfile.Reserve(path); err != nil {
+		return err
+	}
+	name := filepath.Base(path)
+	err := gitignore.Add(filepath.Dir(path), gitignore.Literal(name), gitignore.Literal(name+"-journal"))
+	if err != nil {
+		return errors.Join(err, os.Remove(path)) // or the next start would not count it as new
+	}
+	return nil
 }
 
 func initialize(tx *sqlx.Tx) error {

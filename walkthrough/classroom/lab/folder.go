@@ -110,5 +110,5 @@ func archiveCluster(data string) error {
 		}
 		moved = append(moved, name)
 	}
-	return nil
+	return datadir.Ignore(archive) // an earlier release wrote no .gitignore that could move along
 }
