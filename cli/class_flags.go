@@ -92,8 +92,8 @@ func (m *classMemory) recall() error {
 	}
 	m.BackupOf = ""
 	if m.Unknown && !m.given.Changed("user-header") {
-		fmt.Fprintln(m.log, "kuberow: warning: an earlier release did not store this class's flags; "+
-			"if the class uses single sign-on, restart the hub with your usual flags")
+		return Usage("an earlier release did not store whether this class uses single sign-on; start it once with " +
+			"your usual flags, including --user-header, or with --user-header='' if it has no single sign-on")
 	}
 	m.forget(listening, "the last start had %s; to listen there again, pass that each time")
 	for _, flag := range classFlags {

@@ -63,7 +63,7 @@ func TestReleasedClassTakesItsSignOnFlags(t *testing.T) {
 }
 
 // A roster does not show whether its class used single sign-on.
-func TestReleasedClassWithoutFlagsStartsWithAWarning(t *testing.T) {
+func TestReleasedClassWithoutFlagsNeedsTheHeader(t *testing.T) {
 	for name, c := range map[string]struct{ file, accounts string }{
 		"no logins":               {"class-c39096b", "login = ''"},
 		"only names and logins":   {"class-c39096b", "login = name"},
@@ -74,8 +74,10 @@ func TestReleasedClassWithoutFlagsStartsWithAWarning(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			useReleasedClass(t, c.file)
 			setAccounts(t, c.accounts)
-			if _, log, err := startClass(t, "", nil); err != nil || !strings.Contains(log, "did not store") {
-				t.Errorf("the start returned %v:\n%s", err, log)
+			for _, line := range []string{"", "--max-students=5", ""} {
+				if _, log, err := startClass(t, line, nil); err == nil || !strings.Contains(err.Error(), "--user-header=''") {
+					t.Errorf("with %q, the start returned %v:\n%s", line, err, log)
+				}
 			}
 		})
 	}

@@ -17,23 +17,20 @@ func (s *Settings) restrictAnonymous() {
 	}
 }
 
-// completeAdmission deals with the plugins that have no defaults, while their remembered file is missing.
+// completeAdmission rejects a start without the remembered configuration, which would admit what the cluster forbids.
 func (s *Settings) completeAdmission() error {
 	missing := s.Memory.Missing[admissionFileFlag]
-	if missing == nil {
+	switch {
+	case missing == nil:
+		return nil
+	case !s.Mode.Writable(): // nothing is admitted, and some plugins cannot start without the file
+		s.EnableAdmissionPlugins = nil
 		return nil
 	}
-	if s.enablesPlugin("ImagePolicyWebhook") { // without it, every image would be admitted
-		return WrongFlag("ImagePolicyWebhook needs a remembered file that cannot be read: %v; put the file back, "+
-			"pass its new path, or pass --%s=ImagePolicyWebhook", missing, disablePluginsFlag)
+	forget := "--" + admissionFileFlag + "=''"
+	if len(s.EnableAdmissionPlugins) > 0 {
+		forget += " (and --" + enablePluginsFlag + " without the plugins that need the file)"
 	}
-	if s.enablesPlugin("EventRateLimit") {
-		s.DisableAdmissionPlugins = slices.Concat(s.DisableAdmissionPlugins, []string{"EventRateLimit"})
-		s.warn("EventRateLimit is off for this start, because it has no default limits")
-	}
-	return nil
-}
-
-func (s *Settings) enablesPlugin(name string) bool {
-	return slices.Contains(s.EnableAdmissionPlugins, name) && !slices.Contains(s.DisableAdmissionPlugins, name)
+	return WrongFlag("cannot read the remembered %v; put the file back, pass its new path, or forget it with %s",
+		missing, forget)
 }

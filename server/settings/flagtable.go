@@ -219,7 +219,7 @@ var flagTable = []Flag{
 	remembered(enablePluginsFlag, Core, func(f *Flags) any { return &f.EnableAdmissionPlugins }),
 	remembered(disablePluginsFlag, Core, func(f *Flags) any { return &f.DisableAdmissionPlugins }),
 	remembered(admissionFileFlag, Core, func(f *Flags) any { return &f.AdmissionConfigFile }).
-		file("admission plugins run with their defaults"),
+		file("the server does not start"),
 	oneStart("audit-log-path", feature.Audit), // a database, which may be someone else's, never names a file to write
 	oneStart("audit-policy-file", feature.Audit),
 	oneStart("record-requests", feature.RecordRequests),

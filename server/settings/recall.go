@@ -167,7 +167,7 @@ func (s *Settings) findFiles(record Record, host Host) map[string][]string {
 
 func (s *Settings) noteMissing(flag Flag, err error) {
 	s.Memory.Missing[flag.Name] = err
-	if flag.Name != EncryptionFlag { // the server reports this one, and keeps looking for it
+	if flag.Name != EncryptionFlag && flag.Name != admissionFileFlag { // these have reports of their own
 		s.warn(fmt.Sprintf("cannot read a remembered file, so %s; put it back and restart, or pass --%s again "+
 			"('' forgets it)", flag.without, cmp.Or(flag.partOf, flag.Name)), "error", err)
 	}

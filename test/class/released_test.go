@@ -28,6 +28,7 @@ func (h *hub) useReleasedClass(release string) {
 	file, err := exec.Command("gzip", "-dc", releasedFiles+"class-"+release+".db.gz").Output()
 	check(h.t, err)
 	check(h.t, os.WriteFile(filepath.Join(h.dir, "class.db"), file, 0o600))
+	h.args = append(h.args, "--user-header=") // these releases stored no flags
 }
 
 // walkthrough/classroom/hub/released_exam_test.go describes the classes.
