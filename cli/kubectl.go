@@ -29,17 +29,19 @@ import (
 	"kuberow/server"
 	"kuberow/server/datadir"
 	"kuberow/walkthrough/classroom/lesson"
+	"kuberow/walkthrough/classroom/play"
 )
 
 // kuberow kubectl is the real one, so that one download is enough. It asks the cluster of the data directory and no
-// other: whoever learns here should not delete something at work. Only a suite's kubectl (kuberow envtest) finds its cluster as everywhere.
+// other: whoever learns here should not delete something at work. A link named kubectl follows KUBECONFIG instead.
 
 func kubectlCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "kubectl COMMAND...", Short: "Run the built-in kubectl against the cluster",
 		Long: `Run the built-in kubectl against the cluster in .kuberow, or in the directory
-that KUBEROW_DATA_DIR names. It ignores KUBECONFIG and ~/.kube/config; pass
---kubeconfig to use another cluster.`,
+that KUBEROW_DATA_DIR names; pass --kubeconfig to use another cluster. It never
+uses KUBECONFIG or ~/.kube/config. If KUBECONFIG is for another kuberow cluster
+than .kuberow, set KUBEROW_DATA_DIR to choose one.`,
 		Example:            "  kuberow kubectl get pods -o wide",
 		DisableFlagParsing: true, // they are kubectl's
 		RunE: func(c *cobra.Command, args []string) error {
@@ -47,7 +49,7 @@ that KUBEROW_DATA_DIR names. It ignores KUBECONFIG and ~/.kube/config; pass
 				return Usage("omit --, and run kuberow kubectl %s", strings.Join(args[1:], " "))
 			}
 			streams := Streams{In: c.InOrStdin(), Out: c.OutOrStdout(), ErrOut: c.ErrOrStderr()}
-			if status := Kubectl(args, streams); status != 0 {
+			if status := runKubectl(args, streams, true); status != 0 {
 				return ExitStatus(status)
 			}
 			return nil
@@ -55,8 +57,25 @@ that KUBEROW_DATA_DIR names. It ignores KUBECONFIG and ~/.kube/config; pass
 	}
 }
 
-// Kubectl runs kubectl with arguments, and gives its exit status.
+// Kubectl runs a link named kubectl with arguments, and gives its exit status.
 func Kubectl(args []string, streams Streams) int {
+	return runKubectl(args, streams, linkUsesDataDir())
+}
+
+// linkUsesDataDir reports whether a link named kubectl goes to the cluster of the data directory.
+func linkUsesDataDir() bool {
+	kubeconfig := os.Getenv("KUBECONFIG")
+	switch {
+	case envtest.StandsIn(os.Args[0]):
+		return false
+	case kubeconfig == "", play.InsideExercise(): // where a startup file may have set it to a cluster at work
+		return true
+	}
+	return datadir.SameFile(kubeconfig, filepath.Join(datadir.FirstDir(datadir.Default()), "kubeconfig"))
+}
+
+// runKubectl finds its cluster as upstream's does, unless useDataDir is set.
+func runKubectl(args []string, streams Streams, useDataDir bool) int {
 	signal.Reset(stopSignals()...) // kubectl proxy and others end by the signal itself, and never look at a context
 	given := func(a string) bool { return a == "--kubeconfig" || strings.HasPrefix(a, "--kubeconfig=") }
 	resting := "" // the address where the cluster's server would be, if it ran
@@ -65,11 +84,14 @@ func Kubectl(args []string, streams Streams) int {
 		own = args[:dash]
 	}
 	var noCluster error
-	local := !slices.ContainsFunc(own, given) && !envtest.StandsIn(os.Args[0])
+	local := useDataDir && !slices.ContainsFunc(own, given)
 	if local {
 		var config string
 		if config, noCluster = kubeconfigOf(server.DefaultConfig().DataDir); config == "" {
 			config = os.DevNull
+		} else if other := otherCluster(datadir.Default()); other != "" {
+			noCluster = fmt.Errorf("this directory has a cluster in %s, but KUBECONFIG is for the one in %s; "+
+				"choose one with KUBEROW_DATA_DIR or --kubeconfig, or unset KUBECONFIG", datadir.Default(), other)
 		}
 		os.Setenv("KUBECONFIG", config)
 		if strings.ContainsRune(config, filepath.ListSeparator) { // the variable is a list, and has no quoting

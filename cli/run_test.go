@@ -7,7 +7,6 @@ import (
 
 func TestRunReturnsTheStatus(t *testing.T) {
 	t.Setenv("KUBEROW_DATA_DIR", t.TempDir())
-	t.Setenv("KUBECONFIG", "") // restores what the built-in kubectl sets
 	for _, c := range []struct {
 		line           string
 		status         int
@@ -37,6 +36,7 @@ func TestRunReturnsTheStatus(t *testing.T) {
 		{"kuberow drill check", 2, "", "only in a drill's shell"},
 		{"sqlite3", 2, "", "expected a database file"},
 	} {
+		t.Setenv("KUBECONFIG", "") // the built-in kubectl sets it
 		var stdout, stderr strings.Builder
 		streams := Streams{In: strings.NewReader(""), Out: &stdout, ErrOut: &stderr}
 		status := Run(strings.Fields(c.line), streams)

@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/internal/base/screen"
+	"kuberow/server"
 	"kuberow/server/datadir"
 )
 
@@ -109,25 +110,56 @@ func warnAboutOtherCluster(c *cobra.Command, _ []string) {
 	}
 	if err := checkSameCluster(datadir.Default()); errors.Is(err, errOtherCluster) {
 		fmt.Fprintln(c.ErrOrStderr(), "kuberow: warning:", err)
-	} else if other := otherDataDir(datadir.Default()); other != "" && screen.Of(c.ErrOrStderr()).Terminal {
+	} else if other := otherCluster(datadir.Default()); other != "" && screen.Of(c.ErrOrStderr()).Terminal {
 		fmt.Fprintf(c.ErrOrStderr(), "kuberow: warning: this command reads %s, but KUBECONFIG is for the cluster in %s\n",
 			datadir.Default(), screen.Plain(other))
 	}
 }
 
-// otherDataDir returns the data directory that KUBECONFIG is in, or "" if that is dir, one of its members or none.
-func otherDataDir(dir string) string {
-	kubeconfig := os.Getenv("KUBECONFIG")
-	other := filepath.Dir(kubeconfig)
-	own, err := os.Stat(dir)
-	isChosen := os.Getenv("KUBEROW_DATA_DIR") != ""
-	if err != nil || isChosen || kubeconfig == "" || !isFile(filepath.Join(other, "cluster.db")) {
+// otherCluster returns the data directory, or else the file, of the kuberow cluster in KUBECONFIG. It returns "" if
+// there is none, if it is the one in dir, or if the user has chosen dir.
+func otherCluster(dir string) string {
+	if _, err := os.Stat(dir); err != nil || os.Getenv("KUBEROW_DATA_DIR") != "" {
 		return ""
 	}
-	for _, candidate := range []string{other, filepath.Dir(other)} {
-		if info, err := os.Stat(candidate); err == nil && os.SameFile(own, info) {
+	members, _ := datadir.MemberDirs(dir) // without them, every cluster is another
+	// All kuberow clusters have one name, and the first file that defines a name wins.
+	for _, file := range filepath.SplitList(os.Getenv("KUBECONFIG")) {
+		if target, err := filepath.EvalSymlinks(file); err == nil {
+			file = target
+		}
+		place := filepath.Dir(file)
+		isOwn := func(member string) bool { return datadir.SameFile(member, place) }
+		inDataDir := filepath.Base(file) == "kubeconfig" && isFile(filepath.Join(place, "cluster.db"))
+		if !inDataDir { // it may be a copy
+			address := kuberowAddress(file)
+			if address == "" {
+				continue
+			}
+			place = file
+			isOwn = func(member string) bool { return kuberowAddress(filepath.Join(member, "kubeconfig")) == address }
+		}
+		if slices.ContainsFunc(members, isOwn) {
 			return ""
 		}
+		return place
 	}
-	return other
+	return ""
+}
+
+// kuberowAddress returns the server of a kubeconfig's current context if that is a kuberow cluster, and otherwise "".
+func kuberowAddress(kubeconfig string) string {
+	if !isFile(kubeconfig) { // reading a pipe would take its content from the client
+		return ""
+	}
+	config, err := clientcmd.LoadFromFile(kubeconfig)
+	if err != nil {
+		return ""
+	}
+	current := config.Contexts[config.CurrentContext]
+	cluster := config.Clusters[server.KubeconfigCluster]
+	if current == nil || cluster == nil || current.Cluster != server.KubeconfigCluster {
+		return ""
+	}
+	return cluster.Server
 }

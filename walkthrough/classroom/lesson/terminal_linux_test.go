@@ -93,6 +93,7 @@ func TestAStudentNeedsNothingButKuberow(t *testing.T) {
 		{"k get deployment " + asked[1][:2] + "\t", "1/1"},
 		{"kuberow lesson hint", "What work did your object give"},
 		{"kuberow lesson check", "done: an object named"},
+		{"KUBECONFIG=/none kubectl get namespace default", "Active"},
 		{"KUBEROW_DATA_DIR=/none kuberow kubectl get pods", "open in another terminal"},
 		{`sqlite3 .kuberow/cluster.db "DROP VIEW history"`, "kuberow lesson back"},
 		{"kuberow lesson back", "Your turn"},

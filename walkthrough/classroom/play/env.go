@@ -27,8 +27,13 @@ func (d *Desk) set() [][2]string { return append(d.target().Variables(), noKuber
 func (d *Desk) Env() []string {
 	env, _ := clusterenv.Build(os.Environ(), d.target(), nil) // which cannot fail without a Home
 	path := d.bin + string(os.PathListSeparator) + os.Getenv("PATH")
-	return append(env, "PATH="+path, installedSQLiteVariable+"=", noKuberc[0]+"="+noKuberc[1])
+	return append(env, "PATH="+path, exerciseVariable+"=1", installedSQLiteVariable+"=", noKuberc[0]+"="+noKuberc[1])
 }
+
+const exerciseVariable = "KUBEROW_EXERCISE"
+
+// InsideExercise reports whether this process has the environment of an exercise.
+func InsideExercise() bool { return os.Getenv(exerciseVariable) != "" }
 
 // PrepareScript gives [Desk.Env] to a command that may run the host's programs, and makes its ~/.kube/config lead to
 // the cluster too. Call done after the command has exited.
