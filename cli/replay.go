@@ -178,6 +178,11 @@ func replayConfig(p *wire.Replay, path string, format int) (_ server.Config, err
 		return c, err
 	}
 	c.Deterministic = cmp.Or(p.Seed, c.Deterministic)
+	if c.Deterministic != "" {
+		if c.KeysFromSeed, err = wire.NeedsKeysFromSeed(path, c.Deterministic); err != nil {
+			return c, err
+		}
+	}
 	c.NoProbeDelay = format >= 3 && c.PodSimulation == server.SimulateReady // these probes cannot fail
 
 	// A kept database and the snapshots of a simulated etcd are copies of the file, so they need its views.

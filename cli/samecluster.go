@@ -23,8 +23,8 @@ import (
 	"kuberow/server/datadir"
 )
 
-// Clusters with one seed, and copies of a data directory, have the same keys. So the kubeconfig of a stopped cluster
-// can reach another one that now has its port, while the commands that read the database see the stopped one.
+// Copies of a data directory have the same keys. So the kubeconfig of a stopped cluster can reach another one that now
+// has its port, while the commands that read the database see the stopped one.
 
 var errOtherCluster = errors.New("another cluster is using its address")
 

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	cryptorand "crypto/rand"
 	"crypto/sha256"
 	"fmt"
 	"io"
@@ -26,10 +27,11 @@ var firstDay = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // fixed is what stands in for facts of this machine and this run; the zero value for nothing.
 type fixed struct {
-	keys   io.Reader // what keys and serial numbers are made of
-	until  time.Time // the end of certificates, which clients compare with their own clocks
-	writes int       // of the controllers, at a time
-	port   int       // that objects name, whichever is free
+	keys    io.Reader // what the cluster's keys and serial numbers are made of
+	podKeys io.Reader // of pod certificates, which no signer of the cluster issues; their requests are named after them
+	until   time.Time // the end of certificates, which clients compare with their own clocks
+	writes  int       // of the controllers, at a time
+	port    int       // that objects name, whichever is free
 }
 
 // seededSources replaces what would differ in the next run, or on the next machine. The clock begins where it stood,
@@ -48,11 +50,15 @@ func seededSources(config *settings.Settings) (*sources, error) {
 	}
 	d := &draws{seed: config.Deterministic}
 	d.from(0)
+	var keys io.Reader = secretDraws{d}
+	if config.KeysFromSeed {
+		keys = d
+	}
 	fake := clocktesting.NewFakeClock(now)
 	return &sources{
 		clock: fake, random: d.suffix, uid: d.uid, fake: fake, draws: d,
 		fixed: fixed{
-			keys: d, until: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), writes: 1,
+			keys: keys, podKeys: d, until: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), writes: 1,
 			port: settings.Defaults().SecurePort,
 		},
 	}, nil
@@ -95,4 +101,13 @@ func (d *draws) suffix(n int) string {
 func (d *draws) uid() types.UID {
 	id, _ := uuid.NewRandomFromReader(d)
 	return types.UID(id.String())
+}
+
+// secretDraws returns bytes that the seed does not reveal. It skips as many of the seed's, because published output and
+// recordings depend on the names and UIDs that come after them.
+type secretDraws struct{ skipped *draws }
+
+func (s secretDraws) Read(b []byte) (int, error) {
+	_, _ = s.skipped.Read(b) // never fails
+	return cryptorand.Read(b)
 }

@@ -85,6 +85,7 @@ func startSeeded(t *testing.T, dir, seed string) (*server.Cluster, error) {
 	t.Helper()
 	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.Deterministic, config.Logger = dir, 0, seed, slog.New(slog.DiscardHandler)
+	config.KeysFromSeed = true        // so that certificates and tokens can be compared too
 	config.EventTTL = 2 * time.Minute // so that some go
 	return server.Start(t.Context(), config)
 }

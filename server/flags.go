@@ -30,7 +30,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 			"Start the cluster's clock at this time, such as 2028-02-29T23:59:00Z; it cannot go back (default: "+
 				"resume the stored clock). See kuberow clock")
 		f.StringVar(&c.Deterministic, "deterministic", "",
-			"Seed that makes the same commands produce the same rows. IDs and keys derive from the seed, writes "+
+			"Seed that makes the same commands produce the same rows. Names and IDs derive from the seed, writes "+
 				"run one at a time and return once the controllers are idle, and pods are simulated. The clock "+
 				"starts at 2026-01-01T00:00:00Z or at any --clock, and advances only by one second per write, by "+
 				"kuberow clock, and while an exec or attach session waits for a timer")

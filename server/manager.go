@@ -118,7 +118,7 @@ func (c *controllerManager) newTerm() *nodes.Term {
 		Store: a.store, Raft: a.member.node, Pods: a.member.podStore(),
 		API: a.server, Handler: a.gated(a.server), Registry: a.registry, Cluster: a.cluster,
 		Port: a.port, ServeAPI: c.listeners.serveToPods,
-		Baseline: c.baseline, Plane: a.plane, KeySeed: a.sources.fixed.keys,
+		Baseline: c.baseline, Plane: a.plane, KeySeed: a.sources.fixed.podKeys,
 		Admin: a.keys.pki.Admin, CA: a.keys.pki.CA, Authenticator: a.keys.authn,
 		Go: c.work.Go, Fail: c.fail,
 	}

@@ -73,6 +73,23 @@ func Seed(path string) (string, error) {
 	return d.file.seed, nil
 }
 
+// NeedsKeysFromSeed reports whether a recording was made on a cluster whose keys derived from seed. Its certificates and
+// tokens are then compared exactly, so it passes only with those keys.
+func NeedsKeysFromSeed(path, seed string) (bool, error) {
+	d, err := readDocument(path)
+	if err != nil {
+		return false, err
+	}
+	return d.needsKeysFromSeed(seed), nil
+}
+
+func (d *document) needsKeysFromSeed(seed string) bool {
+	if d.isUnrecorded() {
+		return false
+	}
+	return d.current == nil || d.current.Seed == seed && !d.current.RandomKeys // formats 1 and 2 cannot mask keys
+}
+
 // style returns how exchanges are written in the file.
 func (f *File) style() style {
 	return style{width: fileWidth, file: true, strict: f.format >= strictFormat}

@@ -28,7 +28,9 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 		}
 	}
 	mayPass := d.current != nil && !d.conflicted && (p.Seed == "" || p.Seed == f.Seed) && !f.ChecksNothing()
-	f.Seed = cmp.Or(p.Seed, f.Seed)
+	seed := cmp.Or(p.Seed, f.Seed)
+	f.RandomKeys = seed != "" && !d.needsKeysFromSeed(seed)
+	f.Seed = seed
 	first, passes, err := p.firstRun(ctx, d, f, mayPass)
 	defer func() {
 		if err != nil && !first.ended.IsZero() { // a server that was taken for a test may be the cause

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A copy has the running cluster's address and keys, as does the directory of an earlier cluster with the same seed.
+// A copy has the running cluster's address and keys.
 func TestCommandsNoticeTheWrongDirectory(t *testing.T) {
 	w := servedWorkspace(t)
 	_, err := w.run(t.Context(), `mkdir -p old/.kuberow && cp .kuberow/kubeconfig old/.kuberow`)

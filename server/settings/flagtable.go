@@ -100,7 +100,7 @@ var flagTable = []Flag{
 	// General.
 	oneStart("data-dir", Core),
 	oneStart("ephemeral", feature.Ephemeral),
-	oneStart("deterministic", feature.Deterministic), // the cluster's keys derive from the seed, so it is not stored
+	oneStart("deterministic", feature.Deterministic), // the keys of older clusters derive from it, so it is not stored
 	storedApart("clock", feature.Clock),
 	oneStart("page-port", Core),
 	oneStart("class-port", Core),

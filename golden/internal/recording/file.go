@@ -35,6 +35,7 @@ const (
 type File struct {
 	Format           int
 	Simulation, Seed string // of the cluster; empty for the default
+	RandomKeys       bool   // the cluster's keys do not derive from Seed
 	DelaysNamespaces bool   // it has NamespaceHeader
 	Steps            []*Step
 

@@ -120,6 +120,8 @@ func (p *parser) comment(text string) {
 		p.file.Simulation = words[len(simulationHeader):]
 	case strings.HasPrefix(words, seedHeader) && p.step == nil:
 		p.file.Seed = words[len(seedHeader):]
+	case words == randomKeysHeader && p.step == nil:
+		p.file.RandomKeys = true
 	case words == NamespaceHeader && p.step == nil:
 		p.file.DelaysNamespaces = true
 	case p.step == nil && clientsSyntax().MatchString(words):

@@ -13,6 +13,7 @@ import (
 const (
 	simulationHeader = "# pod-simulation: "
 	seedHeader       = "# deterministic: "
+	randomKeysHeader = "# keys: random"
 	indent           = "    "
 	blockIndent      = indent + "  "
 	backgroundLine   = "in the background"
@@ -30,6 +31,9 @@ func (f *File) String() string {
 	}
 	if f.Seed != "" {
 		lines = append(lines, seedHeader+f.Seed)
+	}
+	if f.RandomKeys {
+		lines = append(lines, randomKeysHeader)
 	}
 	if f.DelaysNamespaces {
 		lines = append(lines, NamespaceHeader)
