@@ -1,16 +1,14 @@
 package kubelet
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/auth"
+	"kuberow/internal/base/textmask"
 )
 
 // Events and pod status are not encrypted at rest, and their messages may quote a command line, a path or a program's
@@ -18,7 +16,6 @@ import (
 
 const (
 	hidden         = "(hidden)"
-	shortestSecret = 4        // a shorter value would match ordinary words
 	maxSecretBytes = 64 << 10 // of the values of one pod that are no longer in its Secrets
 )
 
@@ -70,9 +67,7 @@ func (k *Kubelet) readSecrets(pod *corev1.Pod) (values []string, complete bool) 
 			continue
 		}
 		for _, value := range secret.Data {
-			if text := strings.TrimSpace(string(value)); len(text) >= shortestSecret {
-				values = append(values, text)
-			}
+			values = append(values, string(value))
 		}
 	}
 	slices.Sort(values)
@@ -110,23 +105,15 @@ func (k *Kubelet) outputWithoutSecrets(pod *corev1.Pod, output string) string {
 	return k.withoutSecrets(pod, output)
 }
 
-// hide replaces each value, also where %q has escaped it. Hiding a text twice changes nothing more.
+// hide replaces each value, in any spelling. Hiding a text twice changes nothing more.
 func hide(text string, values []string) string {
-	if len(values) == 0 {
-		return text
-	}
-	forms := []string{hidden}
+	var known textmask.Matcher
 	for _, value := range values {
-		quoted := strconv.Quote(value)
-		forms = append(forms, value, quoted[1:len(quoted)-1])
+		for _, part := range textmask.Parts(value) {
+			known.AddSecret(part, hidden)
+		}
 	}
-	// Longest first, because one value may start with another.
-	slices.SortFunc(forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
-	var pairs []string
-	for _, form := range slices.Compact(forms) {
-		pairs = append(pairs, form, hidden)
-	}
-	return strings.NewReplacer(pairs...).Replace(text)
+	return known.Hide(text)
 }
 
 // hideSecretsInStatus changes the messages in a pod's next status. That may share its states with the stored one, so

@@ -207,7 +207,7 @@ func (f *flattener) scalar(at string, value any) any {
 	}
 	text = f.mask(text)
 	if f.reportsPlacement(at) {
-		text = f.nodes.replace(text)
+		text = f.nodes.Replace(text)
 	}
 	if (place{f.life.first().Object, at}).isSecret() {
 		return f.secret(at, text)

@@ -11,6 +11,8 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/util/json"
+
+	"kuberow/internal/base/textmask"
 )
 
 // A legacyView names objects and fields as the first format of golden files does. Existing files depend on every
@@ -19,7 +21,7 @@ type legacyView struct {
 	current   *view
 	existing  []*life
 	known     *strings.Replacer // of their generated names and UIDs
-	generated *replacer         // of the server's other values, which the format records as they are
+	generated *textmask.Matcher // of the server's other values, which the format records as they are
 	sortLists bool              // those whose order has no meaning
 }
 

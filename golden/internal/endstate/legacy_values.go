@@ -65,9 +65,9 @@ func (f *legacyFlattener) scalar(at string, value any) any {
 		return recordedAs(rounded(value), exact)
 	}
 	text = f.mask(text)
-	general := f.generated.replace(text)
+	general := f.generated.Replace(text)
 	if f.exact.reportsPlacement(at) {
-		general = f.current.nodes.replace(general)
+		general = f.current.nodes.Replace(general)
 	}
 	if f.exact.life.first().resource() == "secrets" && isBelow(at, "data") {
 		hash := fmt.Sprintf("<sha256 %.6x>", sha256.Sum256([]byte(text)))

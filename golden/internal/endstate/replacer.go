@@ -1,66 +1,18 @@
 package endstate
 
-import (
-	"slices"
-	"strings"
-)
+import "kuberow/internal/base/textmask"
 
-// A replacer replaces whole words, the longest first. Unlike strings.Replacer, it leaves 10.0.0.12 alone when it knows
-// 10.0.0.1.
-type replacer struct {
-	words   map[string]string
-	lengths []int // of the words, ascending
-}
-
-func newReplacer(words map[string]string) *replacer {
-	r := &replacer{words: map[string]string{}}
+// newReplacer replaces whole words, the longest first.
+func newReplacer(words map[string]string) *textmask.Matcher {
+	m := &textmask.Matcher{}
 	for word, placeholder := range words {
-		r.add(word, placeholder)
+		addWord(m, word, placeholder)
 	}
-	return r
+	return m
 }
 
-func (r *replacer) add(word, placeholder string) {
-	if word == "" || placeholder == "" {
-		return
+func addWord(m *textmask.Matcher, word, placeholder string) {
+	if placeholder != "" {
+		m.Add(textmask.Entry{Value: word, With: placeholder})
 	}
-	r.words[word] = placeholder
-	if i, found := slices.BinarySearch(r.lengths, len(word)); !found {
-		r.lengths = slices.Insert(r.lengths, i, len(word))
-	}
-}
-
-func (r *replacer) replace(text string) string {
-	var out strings.Builder
-	for i := 0; i < len(text); {
-		if word := r.wordAt(text, i); word != "" {
-			out.WriteString(r.words[word])
-			i += len(word)
-		} else {
-			out.WriteByte(text[i])
-			i++
-		}
-	}
-	return out.String()
-}
-
-func (r *replacer) wordAt(text string, start int) string {
-	if !isBoundary(text, start) {
-		return ""
-	}
-	for _, length := range slices.Backward(r.lengths) {
-		end := start + length
-		if end <= len(text) && isBoundary(text, end) && r.words[text[start:end]] != "" {
-			return text[start:end]
-		}
-	}
-	return ""
-}
-
-func isBoundary(text string, i int) bool {
-	return i == 0 || i == len(text) || !isAlphanumeric(text[i-1]) || !isAlphanumeric(text[i])
-}
-
-func isAlphanumeric(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
 }

@@ -5,13 +5,15 @@ import (
 	"path"
 	"strings"
 	"sync"
+
+	"kuberow/internal/base/textmask"
 )
 
 // A view is a snapshot with placeholders in its names and values.
 type view struct {
 	generated    *generated
 	random       *randomness
-	words, nodes *replacer
+	words, nodes *textmask.Matcher
 	names        map[*life]string   // such as pods/default/web-*
 	lives        map[string][]*life // by that name
 	objects      objects
@@ -50,7 +52,7 @@ func (s *Snapshot) view(random *randomness) *view {
 	}
 	for token, uid := range s.generated.tokens {
 		if uid != "" {
-			v.words.add(token, "<token of "+v.mask(s.byUID[uid].first().metadata.Name)+">")
+			addWord(v.words, token, "<token of "+v.mask(s.byUID[uid].first().metadata.Name)+">")
 		}
 	}
 	existing := map[string]int{}
@@ -74,14 +76,14 @@ func (v *view) learnName(l *life, borrowed bool) {
 	name := first.metadata.Name
 	switch {
 	case first.hasGeneratedName():
-		v.words.add(name, v.mask(first.metadata.GenerateName)+"*")
+		addWord(v.words, name, v.mask(first.metadata.GenerateName)+"*")
 	case l.own && !first.Setup && !borrowed:
-		v.words.add(name, v.random.placeholder(first.resource(), v.mask(name)))
+		addWord(v.words, name, v.random.placeholder(first.resource(), v.mask(name)))
 	}
 	if l.removed {
-		v.words.add(l.uid(), "<uid of deleted "+v.mask(name)+">")
+		addWord(v.words, l.uid(), "<uid of deleted "+v.mask(name)+">")
 	} else {
-		v.words.add(l.uid(), "<uid of "+v.mask(name)+">")
+		addWord(v.words, l.uid(), "<uid of "+v.mask(name)+">")
 	}
 }
 
@@ -91,7 +93,7 @@ func (v *view) nameOf(l *life) string {
 }
 
 func (v *view) mask(text string) string {
-	return timestamp().ReplaceAllStringFunc(v.words.replace(text), func(found string) string {
+	return timestamp().ReplaceAllStringFunc(v.words.Replace(text), func(found string) string {
 		if v.generated.clock[found] {
 			return anyTime
 		}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 )
 
 // `kuberow wire --record` adds one command to a file from a single run, on a server that may be real.
@@ -109,7 +110,7 @@ func (s *secrets) learnFlags(words []string) {
 }
 
 // hideInArgument leaves the names of files alone, which the command needs.
-func hideInArgument(word string, secrets *replacer) string {
+func hideInArgument(word string, secrets *textmask.Matcher) string {
 	existing := func(path string) string {
 		if _, err := os.Stat(path); err != nil || strings.Trim(path, "./") == "" {
 			return ""

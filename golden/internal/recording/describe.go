@@ -252,7 +252,7 @@ func (m *masker) value(key string, v any) line {
 		return line{key: key, text: hashedSecret(v.plain), raw: v.plain, secret: true, masker: m}
 	case string:
 		if key == "spec.nodeName" {
-			return line{key: key, text: m.nodes.replace(v, m.text), raw: v, masker: m}
+			return line{key: key, text: replaceKnown(m.nodes, v, m.text), raw: v, masker: m}
 		}
 		return m.line(key, v)
 	case nil:

@@ -8,6 +8,7 @@ import (
 
 	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 )
 
 // A filling is what a run put in the holes of a recorded line.
@@ -83,9 +84,9 @@ func asConstants(text, other string) string {
 	constants := hard(other)
 	return softPlaceholder().ReplaceAllStringFunc(text, func(placeholder string) string {
 		value := softPlaceholder().FindStringSubmatch(placeholder)[2]
-		var word replacer
-		word.add(replacement{value: value})
-		if word.replace(constants, unchanged) != constants {
+		var word textmask.Matcher
+		word.Add(textmask.Entry{Value: value})
+		if word.Replace(constants) != constants {
 			return value
 		}
 		return hard(placeholder)

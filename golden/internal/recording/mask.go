@@ -8,6 +8,7 @@ import (
 
 	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 )
 
 const (
@@ -56,9 +57,9 @@ type masker struct {
 	command        *command
 	ended          time.Time
 	clock          varying.Clock
-	secrets, words *replacer
-	nodes          *replacer
-	longSecrets    *replacer // for keys, where a word such as "admin" is a secret only by chance
+	secrets, words *textmask.Matcher
+	nodes          *textmask.Matcher
+	longSecrets    *textmask.Matcher // for keys, where a word such as "admin" is a secret only by chance
 	secretValues   []string
 	versions       map[string]bool // a copy, because responses are described later, without the lock
 
@@ -66,7 +67,7 @@ type masker struct {
 }
 
 func (r *Run) masker(c *command, format int) *masker {
-	m := &masker{run: r, command: c, ended: c.ended, words: &replacer{}, nodes: &replacer{}}
+	m := &masker{run: r, command: c, ended: c.ended, words: &textmask.Matcher{}, nodes: &textmask.Matcher{}}
 	m.format = format
 	m.texts = map[string]string{}
 	m.names = map[string]string{}
@@ -79,9 +80,10 @@ func (r *Run) masker(c *command, format int) *masker {
 		m.clock.To = c.exchanges[n-1].Began
 	}
 	m.versions = maps.Clone(r.chosen.versions)
-	m.secrets = r.secrets.replacer(m.clock.To, false, format)
+	entries := r.secrets.entries(m.clock.To, false, format)
+	m.secrets = matcherOf(entries)
 	m.secretValues = slices.Sorted(maps.Keys(r.secrets.keys))
-	m.longSecrets = m.secrets.onlyInWords()
+	m.longSecrets = matcherOf(slices.DeleteFunc(entries, func(e textmask.Entry) bool { return !e.InWords }))
 	for text, seen := range r.chosen.stamps {
 		if t, err := time.Parse(time.RFC3339, text); err == nil && r.chosen.byCluster(text, seen) {
 			m.clock.Stamps[t.Unix()] = true
@@ -89,13 +91,14 @@ func (r *Run) masker(c *command, format int) *masker {
 	}
 	for node, seen := range r.chosen.nodes {
 		if r.chosen.byCluster(node, seen) {
-			m.nodes.add(replacement{value: node, with: soft("node", node)})
+			m.nodes.Add(textmask.Entry{Value: node, With: soft("node", node)})
 		}
 	}
 	for _, generated := range []bool{false, true} { // a generated name's prefix may contain a hash
 		for value, c := range r.chosen.words {
 			if generated == (c.prefix != "") && !c.seen.After(m.clock.To) && r.chosen.byCluster(value, c.seen) {
-				m.words.add(replacement{value: value, with: m.words.replace(c.prefix, escape) + c.placeholder})
+				prefix := replaceKnown(m.words, c.prefix, escape)
+				m.words.Add(textmask.Entry{Value: value, With: prefix + c.placeholder})
 			}
 		}
 	}
@@ -107,7 +110,7 @@ func (m *masker) text(text string) string { return m.maskOnce(text, m.secrets, m
 // name masks the name of a field or object.
 func (m *masker) name(text string) string { return m.maskOnce(text, m.longSecrets, m.names) }
 
-func (m *masker) maskOnce(text string, secrets *replacer, done map[string]string) string {
+func (m *masker) maskOnce(text string, secrets *textmask.Matcher, done map[string]string) string {
 	masked, found := done[text]
 	if !found {
 		masked = m.mask(text, secrets, escape)
@@ -116,10 +119,10 @@ func (m *masker) maskOnce(text string, secrets *replacer, done map[string]string
 	return masked
 }
 
-func (m *masker) mask(text string, secrets *replacer, last stage) string {
+func (m *masker) mask(text string, secrets *textmask.Matcher, last stage) string {
 	versions := func(rest string) string { return m.maskVersions(rest, last) }
 	times := func(rest string) string { return m.maskTimes(rest, versions) }
-	words := func(rest string) string { return m.words.replace(rest, times) }
+	words := func(rest string) string { return replaceKnown(m.words, rest, times) }
 	return hideSecrets(text, secrets, words)
 }
 

@@ -88,7 +88,7 @@ func (m *masker) maskOutput(output string) string {
 	durations := func(rest string) string {
 		return replaceAt(rest, varying.FindInLines(duration(), rest, mayHaveDuration), m.elapsed, escape)
 	}
-	nodes := func(rest string) string { return m.nodes.replace(rest, durations) }
+	nodes := func(rest string) string { return replaceKnown(m.nodes, rest, durations) }
 	others := func(rest string) string { return m.mask(rest, secrets, nodes) }
 	if !strings.Contains(output, ".go:") {
 		return others(output)

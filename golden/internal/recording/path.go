@@ -6,6 +6,7 @@ import (
 
 	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 )
 
 // A segment is one step of a field's key, such as spec.ports[0]["a.b"].
@@ -30,7 +31,7 @@ var noteKey = lazyregexp.New(`^\([!-'*-~]+\)$`)
 
 func isPlainKey(name string) bool {
 	for i := range len(name) {
-		if !isAlphanumeric(name[i]) && strings.IndexByte("_$/-", name[i]) < 0 {
+		if !textmask.IsAlphanumeric(name[i]) && strings.IndexByte("_$/-", name[i]) < 0 {
 			return false
 		}
 	}

@@ -3,16 +3,15 @@ package recording
 import (
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 	"kuberow/internal/base/yamllimit"
 )
 
@@ -167,14 +166,23 @@ func (s *secrets) publish(name string, at time.Time) {
 	}
 }
 
-const (
-	shortestSecret = 4  // a shorter value is hidden only next to its key, because it is in too many texts
-	shortestInWord = 10 // in a request, a shorter one is hidden only as a whole word
-	shortestLine   = 16 // of a secret with several lines
-)
+// shortestInWord is the length below which a request hides a value only as a whole word.
+const shortestInWord = 10
 
 // replacer finds the secrets that were not public at a time, in the encodings that clients use.
-func (s *secrets) replacer(at time.Time, inOutput bool, format int) *replacer {
+func (s *secrets) replacer(at time.Time, inOutput bool, format int) *textmask.Matcher {
+	return matcherOf(s.entries(at, inOutput, format))
+}
+
+func matcherOf(entries []textmask.Entry) *textmask.Matcher {
+	var m textmask.Matcher
+	for _, e := range entries {
+		m.Add(e)
+	}
+	return &m
+}
+
+func (s *secrets) entries(at time.Time, inOutput bool, format int) (entries []textmask.Entry) {
 	forms := map[string]string{}
 	keys := s.keys
 	if format >= NestedFormat {
@@ -187,7 +195,7 @@ func (s *secrets) replacer(at time.Time, inOutput bool, format int) *replacer {
 		}
 		placeholder := hashedSecret(value)
 		forms[base64.StdEncoding.EncodeToString([]byte(value))] = base64Prefix + placeholder
-		if len(value) < shortestSecret || format >= NestedFormat && isOrdinary(keys[value], value) {
+		if len(value) < textmask.ShortestSecret || format >= NestedFormat && textmask.IsOrdinary(keys[value], value) {
 			for _, separator := range []string{"=", ":", ": ", `":"`, `": "`, `': '`, `\":\"`} {
 				forms[keys[value]+separator+value] = keys[value] + separator + placeholder
 			}
@@ -196,25 +204,29 @@ func (s *secrets) replacer(at time.Time, inOutput bool, format int) *replacer {
 		for _, form := range encodings(value) {
 			forms[form] = placeholder
 		}
-		for line := range strings.Lines(value) {
-			line = strings.TrimSpace(line)
-			if line == strings.TrimSpace(value) || inOutput && len(line) >= shortestLine && !strings.HasPrefix(line, "-----") {
-				forms[line] = hashedSecret(line)
-			}
+		lines := textmask.LongLines(value)
+		if !inOutput {
+			lines = nil
+		}
+		if trimmed := strings.TrimSpace(value); !strings.Contains(trimmed, "\n") {
+			lines = append(lines, trimmed)
+		}
+		for _, line := range lines {
+			forms[line] = hashedSecret(line)
 		}
 	}
-	r := &replacer{decodes: len(forms) > 0}
 	for value := range s.decoded {
 		if forms[value] == "" {
 			forms[value] = hashedSecret(value)
 		}
 	}
 	for form, placeholder := range forms {
-		if len(form) >= shortestSecret {
-			r.add(replacement{value: form, with: placeholder, inWords: inOutput || len(form) >= shortestInWord})
+		if len(form) >= textmask.ShortestSecret {
+			inWords := inOutput || len(form) >= shortestInWord
+			entries = append(entries, textmask.Entry{Value: form, With: placeholder, InWords: inWords})
 		}
 	}
-	return r
+	return entries
 }
 
 // encodingNames is in the order of the results of encodings.
@@ -225,30 +237,17 @@ var encodingNames = []string{
 // encodings returns a value as it is, in a URL, and in up to two layers of quotes. Traits name these spellings;
 // hideEscaped finds all others.
 func encodings(value string) []string {
-	all := []string{value, url.QueryEscape(value)}
-	inJSON := func(text string) string {
-		quoted, _ := json.Marshal(text) // cannot fail for a string
-		return string(quoted)
-	}
-	for _, quote := range []func(string) string{inJSON, strconv.Quote} {
-		text := value
-		for range 2 {
-			text = quote(text)
-			text = text[1 : len(text)-1]
-			all = append(all, text)
-		}
-	}
-	return all
+	return append([]string{value, url.QueryEscape(value)}, textmask.Quoted(value)...)
 }
 
 // credential matches a JSON Web Token, a private key, and PEM in base64. Their hashes are still compared.
 var credential = lazyregexp.New(`eyJ[\w-]+\.[\w-]+\.[\w-]+|LS0t[A-Za-z0-9+/=]{40,}|` +
 	`-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?-----END [A-Z ]*PRIVATE KEY-----`)
 
-func hideSecrets(text string, known *replacer, next stage) string {
+func hideSecrets(text string, known *textmask.Matcher, next stage) string {
 	escaped := func(rest string) string { return hideEscaped(rest, known, next) }
 	encoded := func(rest string) string { return hideEncoded(rest, known, escaped) }
-	return known.replace(text, func(rest string) string {
+	return replaceKnown(known, text, func(rest string) string {
 		if !strings.Contains(rest, "eyJ") && !strings.Contains(rest, "LS0t") && !strings.Contains(rest, "PRIVATE KEY") {
 			return encoded(rest)
 		}

@@ -1,163 +1,13 @@
 package recording
 
 import (
-	"cmp"
-	"encoding/json"
-	"html"
-	"net/url"
-	"regexp"
-	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 )
 
-// Clients disagree on which characters of a password to escape, and how. But all of their spellings decode to the
-// same text, so this file decodes a line before it looks for secrets.
-
-// An escaping is one language's way to write special characters.
-type escaping struct {
-	starts   string // the characters with which a sequence can start
-	sequence func() *regexp.Regexp
-	decode   func(sequence string) string
-}
-
-var knownEscapings = []escaping{
-	{"%", lazyregexp.New(`^%[[:xdigit:]]{2}`), decodePercent},
-	{"%+", lazyregexp.New(`^(%[[:xdigit:]]{2}|\+)`), decodePercent},
-	{`\`, backslashSequence, decodeBackslash},
-	{`\`, backslashSequence, decodeCodePoint},                                      // YAML and Python
-	{"%", lazyregexp.New(`^%(u[[:xdigit:]]{2})?[[:xdigit:]]{2}`), decodeCodePoint}, // JavaScript's escape
-	{"\n\\", lazyregexp.New(`^\\?\n +`), unfold},
-	{"&", lazyregexp.New(`^&#?\w+;`), html.UnescapeString},
-	{"'", lazyregexp.New(`^'(\\''|"'"'|')`), firstByte}, // shells, YAML and SQL
-	{`"`, lazyregexp.New(`^""`), firstByte},             // CSV
-	{"$", lazyregexp.New(`^\$\$`), firstByte},           // a container's env and command
-}
-
-var backslashSequence = lazyregexp.New(`^\\(u[dD][89abAB]..\\u....|u....|U........|x..|[0-3][0-7]{2}|.)`)
-
-// maxLayers allows for a URL in a JSON string, for example.
-const maxLayers = 2
-
-func firstByte(sequence string) string { return sequence[:1] }
-
-func decodePercent(sequence string) string {
-	plain, _ := url.QueryUnescape(sequence) // the pattern admits only valid ones
-	return plain
-}
-
-func decodeBackslash(sequence string) string {
-	plain, err := strconv.Unquote(`"` + sequence + `"`)
-	if err == nil || json.Unmarshal([]byte(`"`+sequence+`"`), &plain) == nil { // only JSON has surrogate pairs
-		return plain
-	}
-	if strings.EqualFold(sequence, `\e`) {
-		return "\x1b"
-	}
-	return sequence[1:]
-}
-
-// decodeCodePoint reads a hexadecimal number as a character instead of a byte.
-func decodeCodePoint(sequence string) string {
-	n, err := strconv.ParseUint(strings.TrimLeft(sequence, `%\xu`), 16, 16)
-	if isOtherEscape := sequence[0] == '\\' && sequence[1] != 'x'; err != nil || isOtherEscape {
-		return decodeBackslash(sequence)
-	}
-	return string(rune(n))
-}
-
-// unfold joins the lines of a long YAML string.
-func unfold(sequence string) string {
-	if sequence[0] == '\n' {
-		return " "
-	}
-	return ""
-}
-
-// foldedLength returns the length of a text's first line, with the indented lines that may continue it.
-func foldedLength(text string) (n int) {
-	const shortestFolded, longest = 40, 64 << 10
-	for line := range strings.Lines(text) {
-		n += len(line)
-		if len(line) < shortestFolded || n > longest || !strings.HasPrefix(text[n:], " ") {
-			break
-		}
-	}
-	return n
-}
-
-// apply decodes a text. offsets has the position in text of each decoded byte and of the end; it is nil if text has
-// nothing to decode.
-func (e escaping) apply(text string) (decoded string, offsets []int) {
-	var out strings.Builder
-	done := 0
-	copyUpTo := func(end int) {
-		out.WriteString(text[done:end])
-		for ; done < end; done++ {
-			offsets = append(offsets, done)
-		}
-	}
-	for i := 0; ; i = max(i+1, done) {
-		skipped := strings.IndexAny(text[i:], e.starts)
-		if skipped < 0 {
-			break
-		}
-		i += skipped
-		if sequence := e.sequence().FindString(text[i:]); sequence != "" {
-			copyUpTo(i)
-			plain := e.decode(sequence)
-			out.WriteString(plain)
-			offsets = append(offsets, slices.Repeat([]int{i}, len(plain))...)
-			done += len(sequence)
-		}
-	}
-	if done == 0 {
-		return text, nil
-	}
-	copyUpTo(len(text))
-	return out.String(), append(offsets, len(text))
-}
-
-// findEscaped returns the places of the known values that a text has in an escaped form. They may overlap.
-func findEscaped(text string, known *replacer, layers int) (found []occurrence) {
-	if layers == 0 {
-		return nil
-	}
-	var tried []string
-	for _, e := range knownEscapings {
-		decoded, offsets := e.apply(text)
-		if offsets == nil || slices.Contains(tried, decoded) {
-			continue
-		}
-		tried = append(tried, decoded)
-		for _, o := range append(known.find(decoded), findEscaped(decoded, known, layers-1)...) {
-			o.start = offsets[o.start]
-			o.end = offsets[o.end]
-			if text[o.start:o.end] != o.value {
-				found = append(found, o)
-			}
-		}
-	}
-	return found
-}
-
-func hideEscaped(text string, known *replacer, next stage) string {
-	if !known.decodes {
-		return next(text)
-	}
-	var found []occurrence
-	for start := 0; start < len(text); {
-		line := text[start : start+foldedLength(text[start:])]
-		for _, o := range findEscaped(line, known, maxLayers) {
-			found = append(found, occurrence{o.replacement, start + o.start, start + o.end})
-		}
-		start += len(line)
-	}
-	slices.SortStableFunc(found, func(a, b occurrence) int { return cmp.Or(a.start-b.start, b.end-a.end) })
-	return replaceOccurrences(text, found, next)
+func hideEscaped(text string, known *textmask.Matcher, next stage) string {
+	return textmask.Replace(text, known.FindEscaped(text), next)
 }
 
 // MaskEscaped masks the secrets of a run that an earlier release left readable in a file, and reports whether there
@@ -166,13 +16,14 @@ func (f *File) MaskEscaped(run *Run) (found bool) {
 	run.mu.Lock()
 	defer run.mu.Unlock()
 	known := run.secrets.replacer(time.Now(), false, f.Format)
-	decoded := &replacer{}
+	decoded := &textmask.Matcher{}
 	for value := range run.secrets.decoded {
-		decoded.add(replacement{value: value, with: hashedSecret(value)})
+		decoded.Add(textmask.Entry{Value: value, With: hashedSecret(value)})
 	}
+	escaped := func(rest string) string { return hideEscaped(rest, known, unchanged) }
 	mask := func(lines []line) {
 		for i, l := range lines {
-			lines[i].text = decoded.replace(l.text, func(rest string) string { return hideEscaped(rest, known, unchanged) })
+			lines[i].text = replaceKnown(decoded, l.text, escaped)
 			found = found || lines[i].text != l.text
 		}
 	}

@@ -42,7 +42,7 @@ func TestEscapedPasswordsAreMasked(t *testing.T) {
 		}
 		password += "2031"
 		text := password
-		for range maxLayers {
+		for range 2 {
 			text = encoders[random.IntN(len(encoders))](text)
 		}
 		got := printsWithSecret(password, "").Hide("a%20b " + text + ` c\n`)

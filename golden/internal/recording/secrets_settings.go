@@ -73,7 +73,7 @@ func (c *configFile) cut(start, length int) {
 
 // key returns "" for a name that must not be shown. It numbers a repeated name, because its order matters.
 func (c *configFile) key(parent, name string) string {
-	isSecret := c.masker.longSecrets.replace(name, unchanged) != name || c.masker.secrets.has(name)
+	isSecret := c.masker.longSecrets.Replace(name) != name || c.masker.secrets.Has(name)
 	if parent == "" || !settingName().MatchString(name) || looksRandom(name) || isSecret {
 		return ""
 	}
@@ -229,17 +229,4 @@ var tokenText = lazyregexp.New(`[\w+/=.\n-]+`)
 func spelledAlike(a, b string) bool {
 	const shortest = 8 // a shorter one is a number too often
 	return a == b || len(a) >= shortest && tokenText().ReplaceAllString(a, "") == tokenText().ReplaceAllString(b, "")
-}
-
-var (
-	ordinaryWord = lazyregexp.New(`^(?i:true|false|null|none|auto|always|never|(en|dis)abled?|required?|prefer|` +
-		`trace|debug|info|warn|warning|error|https?|grpc|json|text|yaml|local|localhost|production|development|` +
-		`0\.0\.0\.0|127\.0\.0\.1)$`)
-	numericSetting = lazyregexp.New(`(?i)(port|timeout|interval|seconds|size|limit|ttl)(.?number)?=\d{1,5}$`)
-)
-
-// isOrdinary reports whether a Secret's value is a common setting, which other objects contain by chance.
-func isOrdinary(key, value string) bool {
-	const longest = 16
-	return len(value) <= longest && (ordinaryWord().MatchString(value) || numericSetting().MatchString(key+"="+value))
 }

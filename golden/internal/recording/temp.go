@@ -3,6 +3,8 @@ package recording
 import (
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/textmask"
 )
 
 // SurroundTemp notes the spellings of TMPDIR for MaskTemp.
@@ -17,13 +19,13 @@ func (r *Run) SurroundTemp(paths []string) {
 func (r *Run) MaskTemp(f *File) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	var others replacer // TMPDIR may be recorded as <home>/tmp
+	var others textmask.Matcher // TMPDIR may be recorded as <home>/tmp
 	for value, c := range r.chosen.words {
-		others.add(replacement{value: value, with: c.placeholder})
+		others.Add(textmask.Entry{Value: value, With: c.placeholder})
 	}
 	for _, path := range r.temp {
 		inManifests := strings.LastIndex(path, "/") == 0 || path == "/var/tmp" || path == "/dev/shm"
-		if inManifests || others.has(path) || f.mentions(hard(others.replace(path, unchanged))) {
+		if inManifests || others.Has(path) || f.mentions(hard(others.Replace(path))) {
 			continue
 		}
 		r.chosen.words[path] = choice{placeholder: "/tmp"}
@@ -33,9 +35,9 @@ func (r *Run) MaskTemp(f *File) {
 
 // mentions reports whether a recorded request or output has a word.
 func (f *File) mentions(word string) bool {
-	var finder replacer
-	finder.add(replacement{value: word})
-	inLine := func(l line) bool { return len(finder.find(hard(l.key+" "+l.text))) > 0 }
+	var finder textmask.Matcher
+	finder.Add(textmask.Entry{Value: word})
+	inLine := func(l line) bool { return len(finder.Find(hard(l.key+" "+l.text))) > 0 }
 	inRequest := func(r *request) bool {
 		return inLine(r.head) || slices.ContainsFunc(slices.Concat(r.sent, r.answer, r.assertions), inLine)
 	}

@@ -137,10 +137,10 @@ func escapings(want, got line) (traits []string) {
 			}
 		}
 	}
-	for _, o := range findEscaped(got.raw, got.masker.secrets, maxLayers) {
-		spelling := got.raw[o.start:o.end]
-		trait := o.with + " is escaped as " + hashedSecret(spelling)
-		if strings.Contains(want.text, o.with) && !got.masker.secrets.has(spelling) && !slices.Contains(traits, trait) {
+	for _, o := range got.masker.secrets.FindEscapedInLine(got.raw) {
+		spelling := got.raw[o.Start:o.End]
+		trait := o.With + " is escaped as " + hashedSecret(spelling)
+		if strings.Contains(want.text, o.With) && !got.masker.secrets.Has(spelling) && !slices.Contains(traits, trait) {
 			traits = append(traits, trait)
 		}
 	}

@@ -4,16 +4,13 @@ import (
 	"context"
 	"encoding/base64"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
+	"kuberow/internal/base/textmask"
 	"kuberow/walkthrough/inspect/redact"
 )
-
-// shortestSecret is the length below which a value would match ordinary words.
-const shortestSecret = 4
 
 // programInput matches the fields into which someone may have copied a Secret's value.
 var programInput = lazyregexp.New(`^data|\.(env|command|args|lifecycle)|Probe|ontainers(\[\d+\])?$`)
@@ -26,7 +23,7 @@ func (r *reader) conceal(ctx context.Context, f *Finding) error {
 	secrets, err := r.secretsOf(ctx, append([]Symptom{f.Symptom}, f.Affects...))
 	hideReport := func(cause string) string {
 		if own, quoted, quotes := strings.Cut(cause, " reports: "); quotes {
-			cause = own + " reports: " + secrets.Replace(quoted)
+			cause = own + " reports: " + secrets.Hide(quoted)
 		}
 		return hideCredentials(cause)
 	}
@@ -35,7 +32,7 @@ func (r *reader) conceal(ctx context.Context, f *Finding) error {
 		for i, line := range d.Lines {
 			d.Lines[i] = hideReport(line)
 			if slices.Contains([]string{"Log", "Note", "Probe"}, d.Topic) {
-				d.Lines[i] = screen.Cut(hideCredentials(secrets.Replace(line)), maxQuoteWidth)
+				d.Lines[i] = screen.Cut(hideCredentials(secrets.Hide(line)), maxQuoteWidth)
 			}
 		}
 	}
@@ -44,8 +41,8 @@ func (r *reader) conceal(ctx context.Context, f *Finding) error {
 	}
 	for i, c := range f.Since.Changes {
 		if programInput().MatchString(c.Field) {
-			f.Since.Changes[i].Was = secrets.Replace(c.Was)
-			f.Since.Changes[i].Now = secrets.Replace(c.Now)
+			f.Since.Changes[i].Was = secrets.Hide(c.Was)
+			f.Since.Changes[i].Now = secrets.Hide(c.Now)
 		}
 	}
 	return err
@@ -53,8 +50,8 @@ func (r *reader) conceal(ctx context.Context, f *Finding) error {
 
 // secretsOf hides each line of the Secrets in the objects' namespaces. That includes their earlier versions, because a
 // container keeps the variables that it started with.
-func (r *reader) secretsOf(ctx context.Context, objects []Symptom) (*strings.Replacer, error) {
-	var namespaces, stored, values, pairs []string
+func (r *reader) secretsOf(ctx context.Context, objects []Symptom) (*textmask.Matcher, error) {
+	var namespaces, stored []string
 	for _, o := range objects {
 		namespaces = append(namespaces, o.Namespace)
 	}
@@ -66,19 +63,12 @@ func (r *reader) secretsOf(ctx context.Context, objects []Symptom) (*strings.Rep
 			CROSS JOIN json_each(iif(json_valid(kv.value), kv.value, '{}'), '$.data') AS data
 		WHERE data.type = 'text' AND kv.value ->> '$.type' IS NOT 'helm.sh/release.v1'`,
 		jsonList(slices.Compact(namespaces)))
+	var known textmask.Matcher
 	for _, encoded := range stored {
 		value, _ := base64.StdEncoding.DecodeString(encoded) // an encrypted one is hidden by the kubelet
-		for line := range strings.Lines(string(value)) {
-			line = strings.TrimSpace(line)
-			if len(line) >= shortestSecret {
-				quoted := strconv.Quote(line)
-				values = append(values, line, quoted[1:len(quoted)-1])
-			}
+		for _, part := range slices.AppendSeq(textmask.Parts(string(value)), strings.Lines(string(value))) {
+			known.AddSecret(part, redact.Hidden)
 		}
 	}
-	slices.SortFunc(values, func(a, b string) int { return len(b) - len(a) }) // one value can begin with another
-	for _, value := range values {
-		pairs = append(pairs, value, redact.Hidden)
-	}
-	return strings.NewReplacer(pairs...), err
+	return &known, err
 }

@@ -1,7 +1,6 @@
 package redact
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"strings"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 	"kuberow/internal/base/yamllimit"
 )
 
@@ -19,12 +19,9 @@ import (
 type Masks struct {
 	From   int            // the highest number that a file has already
 	number map[string]int // by the value as it is, not in base64
-	words  *strings.Replacer
+	words  *textmask.Matcher
 	beside []*regexp.Regexp // values too short to be hidden everywhere, beside their names
 }
-
-// shortest is the length from which a value is hidden wherever it stands. A shorter one is in too many words.
-const shortest = 4
 
 // Learn remembers what a Secret holds, and hides it there. secret: v is a part of one, such as a patch.
 func (m *Masks) Learn(v any, secret bool) any {
@@ -123,22 +120,23 @@ func (m *Masks) hide(under, value string) string {
 		n = m.From + len(m.number) + 1
 		m.number[value], m.words = n, nil
 	}
-	if len(value) < shortest {
+	if len(value) < textmask.ShortestSecret {
 		m.beside = append(m.beside, regexp.MustCompile(fmt.Sprintf(`(%s\\*["']?\s*[:=]\s*\\*["']?)(?:%s|%s)(\W|$)`, regexp.QuoteMeta(under), regexp.QuoteMeta(coded(value)), regexp.QuoteMeta(value))))
 	}
 	return secretName(n)
 }
 
-// replacer puts names for values; it is made when it is needed, after all that a body taught. The longest go first: one value can begin with another.
-func (m *Masks) replacer() *strings.Replacer {
-	if m.words == nil {
-		var pairs []string
-		for _, value := range slices.SortedFunc(maps.Keys(m.number), func(a, b string) int { return len(b) - len(a) }) {
-			for _, form := range forms(value) {
-				pairs = append(pairs, form, secretName(m.number[value]))
-			}
+// replacer puts names for values; it is made when it is needed, after all that a body taught. Recordings of formats 1
+// and 2 have any other spelling in plain text, so hiding more would fail them.
+func (m *Masks) replacer() *textmask.Matcher {
+	if m.words != nil {
+		return m.words
+	}
+	m.words = &textmask.Matcher{}
+	for _, value := range slices.SortedFunc(maps.Keys(m.number), func(a, b string) int { return len(a) - len(b) }) {
+		for _, form := range forms(value) {
+			m.words.Add(textmask.Entry{Value: form, With: secretName(m.number[value]), InWords: true})
 		}
-		m.words = strings.NewReplacer(pairs...)
 	}
 	return m.words
 }
@@ -149,22 +147,12 @@ func coded(value string) string { return base64.StdEncoding.EncodeToString([]byt
 
 // forms are the ways in which a value stands in texts: as it is, in base64, in JSON, in JSON that is a string in JSON, and line by line.
 func forms(value string) (all []string) {
-	if len(value) < shortest {
+	if len(value) < textmask.ShortestSecret {
 		return nil
 	}
-	all = []string{value, coded(value)}
-	for _, html := range []bool{false, true} {
-		for inner, level := value, 0; level < 2; level++ {
-			var b bytes.Buffer
-			e := json.NewEncoder(&b)
-			e.SetEscapeHTML(html)
-			e.Encode(inner) // a string always has a JSON
-			inner = strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(b.String()), `"`), `"`)
-			all = append(all, inner)
-		}
-	}
+	all = append(textmask.Quoted(value), value, coded(value))
 	for line := range strings.Lines(value) {
-		if line = strings.TrimSpace(line); len(line) >= 4*shortest {
+		if line = strings.TrimSpace(line); len(line) >= 4*textmask.ShortestSecret {
 			all = append(all, line)
 		}
 	}
