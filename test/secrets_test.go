@@ -59,7 +59,9 @@ func TestSecretsStayHidden(t *testing.T) {
 			for _, o := range outputs {
 				search(o.name, o.contains, o.exposure, func(t *testing.T) string { return o.produce(t, r) })
 			}
-			search("pages", "leaky", showsPrinted, func(t *testing.T) string { return readPages(t, r, server) })
+			live, saved := readPages(t, r, server)
+			search("pages", "leaky", showsPrinted, func(*testing.T) string { return live })
+			search("saved page", "leaky", showsNeither, func(*testing.T) string { return saved })
 			search("server log", "vault", mayShowPrinted, func(*testing.T) string { return server.Output() })
 		})
 	}
@@ -114,8 +116,9 @@ func decompress(content []byte) []byte {
 	return slices.Concat(content, plain)
 }
 
-// readPages returns what the web UI shows about each row of the Secrets, and the last row of each pod.
-func readPages(t *testing.T, r *reader, server *e2e.Process) string {
+// readPages returns what the web UI shows about each row of the Secrets and the last row of each pod, and the
+// page that it saves.
+func readPages(t *testing.T, r *reader, server *e2e.Process) (live, saved string) {
 	link, err := server.Await(`(http://127\.0\.0\.1:\d+/)\?key=\w+`)
 	e2e.Must(t, err)
 	jar, err := cookiejar.New(nil)
@@ -150,7 +153,9 @@ func readPages(t *testing.T, r *reader, server *e2e.Process) string {
 		_, err = io.Copy(&all, get(url))
 		e2e.Must(t, err)
 	}
-	return all.String()
+	page, err := io.ReadAll(get(link[1] + "save"))
+	e2e.Must(t, err)
+	return all.String(), string(page)
 }
 
 func checkExposure(t *testing.T, output, contains string, allowed exposure) {

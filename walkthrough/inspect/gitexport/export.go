@@ -87,6 +87,9 @@ func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
 	if err != nil {
 		return fmt.Errorf("read the range of revisions: %w", err)
 	}
+	if e.known, err = redact.ReadKnown(ctx, db); err != nil {
+		return err
+	}
 	if e.repository, e.previous, err = openRepository(dir); err != nil {
 		return err
 	}
@@ -118,6 +121,7 @@ func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
 type exporter struct {
 	Options
 	Result
+	known      *redact.Known
 	repository *git.Repository
 	previous   *object.Commit // the tip before this export; nil for none
 	objects    *objects
@@ -239,6 +243,7 @@ func (e *exporter) put(r *row) error {
 		e.tree.put(path, plumbing.ZeroHash)
 		return nil
 	}
+	r.Value = e.known.Messages(r.Value)
 	text, err := r.content()
 	if err != nil {
 		return fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
@@ -261,7 +266,7 @@ func (e *exporter) commit(r *row, title string) error {
 	}
 	message := screen.Plain(title) + "\n\n"
 	if r.Command != "" {
-		message += screen.Plain(redact.Command(r.Command)) + "\n\n"
+		message += screen.Plain(e.known.Text(redact.Command(r.Command))) + "\n\n"
 	}
 	message += fmt.Sprintf("Revision: %d\n", r.Revision)
 	if r.Cause != 0 {

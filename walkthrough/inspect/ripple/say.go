@@ -189,7 +189,8 @@ func (r *Row) redactedValues(
 	ctx context.Context, db sqlx.QueryerContext, before, after int64,
 ) (now, was []byte, err error) {
 	now, was, err = values(ctx, db, before, after)
-	return redact.Value(r.Key, now), redact.Value(r.Key, was), err
+	known := redact.KnownIn(ctx)
+	return redact.Value(r.Key, known.Messages(now)), redact.Value(r.Key, known.Messages(was)), err
 }
 
 // values reads two rows of an object: what it became, and what it was.

@@ -66,6 +66,7 @@ func (p *Page) deletionStages(ctx context.Context, id int64) ([]stage, error) {
 	var stages []stage
 	for _, section := range deletion.Sections() {
 		chain, _ := redacted(section.Chain, nil)
+		hideInCommands(ctx, chain)
 		links, err := p.links(ctx, chain)
 		if err != nil {
 			return nil, err

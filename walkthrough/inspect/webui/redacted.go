@@ -22,6 +22,13 @@ func redacted(rows []ripple.Row, err error) ([]ripple.Row, error) {
 	return rows, err
 }
 
+// hideInCommands does nothing unless the rows are for a saved page.
+func hideInCommands(ctx context.Context, rows []ripple.Row) {
+	for i := range rows {
+		rows[i].Command = redact.KnownIn(ctx).Text(rows[i].Command)
+	}
+}
+
 var numberedPlaceholder = regexp.MustCompile(regexp.QuoteMeta(redact.Hidden) + `#\d+`)
 
 // compare returns the fields that differ between two kv rows. A row that does not exist counts as empty.
@@ -34,7 +41,7 @@ func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error
 		if err := row.Scan(&key, &stored[i]); err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return nil, fmt.Errorf("read row %d: %w", id, err)
 		}
-		values[i] = hide(key, stored[i])
+		values[i] = hide(key, redact.KnownIn(ctx).Messages(stored[i]))
 	}
 	unnumber := func(text string) string { return numberedPlaceholder.ReplaceAllString(text, redact.Hidden) }
 	changed := ripple.CompareReadability(stored[0], stored[1]) // redaction hides that a Secret is unreadable

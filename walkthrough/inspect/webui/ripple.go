@@ -71,6 +71,7 @@ func (g *grown) read(ctx context.Context, store source, db sqlx.QueryerContext, 
 		last = g.rows[len(g.rows)-1].Revision
 	}
 	more, err := redacted(ripple.ReadAfter(ctx, db, origin, last))
+	hideInCommands(ctx, more)
 	g.rows = append(g.rows, more...)
 	return g.rows, err
 }

@@ -74,6 +74,7 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 	if err != nil {
 		return nil, err
 	}
+	hideInCommands(ctx, chain)
 	r := &chain[0]
 	if beside < 0 {
 		beside = r.PrevID

@@ -15,6 +15,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/tables"
+	"kuberow/walkthrough/inspect/redact"
 	"kuberow/walkthrough/inspect/ripple"
 )
 
@@ -113,6 +114,15 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 	whole, _ := p.feed.since(0, stateCopy)
 	if whole == nil {
 		return nil, errors.New("there is no history to save yet")
+	}
+	known, err := redact.ReadKnown(ctx, p.store.Reader())
+	if err != nil {
+		return nil, err
+	}
+	ctx = redact.WithKnown(ctx, known)
+	whole.Commands = slices.Clone(whole.Commands) // the live page shares them
+	for i, c := range whole.Commands {
+		whole.Commands[i].Title = known.Text(c.Title)
 	}
 	prepared := &statements{db: p.store.Reader(), byQuery: map[string]*sqlx.Stmt{}}
 	defer prepared.close()

@@ -207,6 +207,9 @@ func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, n
 			if value != nil {
 				texts[kv.ID][i] = fmt.Sprint(value)
 			}
+			if t.Columns[i].SQL == "message" {
+				texts[kv.ID][i] = redact.KnownIn(ctx).Text(texts[kv.ID][i])
+			}
 		}
 	}
 	return texts, nil

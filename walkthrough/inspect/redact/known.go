@@ -1,0 +1,166 @@
+package redact
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/api/encryption"
+	"kuberow/internal/base/textmask"
+)
+
+// Known hides the values of a cluster's Secrets in free text: messages, command lines and output. A nil one hides
+// nothing.
+type Known struct{ values textmask.Matcher }
+
+// ReadKnown reads every version of every Secret, because a message may outlive the value that it quotes.
+func ReadKnown(ctx context.Context, db sqlx.QueryerContext) (*Known, error) {
+	return ReadKnownFunc(ctx, db, func(string, int64) string { return Hidden })
+}
+
+// ReadKnownFunc is like ReadKnown, but calls placeholder once per value, with the first revision that has it.
+// A value whose placeholder is empty stays visible.
+func ReadKnownFunc(
+	ctx context.Context, db sqlx.QueryerContext, placeholder func(value string, revision int64) string,
+) (*Known, error) {
+	k := &Known{}
+	var names []string
+	seen := map[string]bool{}
+	err := eachSecret(ctx, db, func(name, value string, revision int64) {
+		names = append(names, name)
+		if seen[value] || textmask.IsOrdinary(name, strings.TrimSpace(value)) {
+			return
+		}
+		for _, part := range textmask.Parts(value) {
+			trimmed := strings.TrimSpace(part)
+			if seen[trimmed] {
+				continue
+			}
+			seen[trimmed] = true
+			if with := placeholder(trimmed, revision); with != "" {
+				k.values.AddSecret(part, with)
+			}
+		}
+		seen[value] = true
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the Secrets to hide: %w", err)
+	}
+	if k.values.Empty() {
+		return nil, nil //nolint:nilnil // a nil Known hides nothing
+	}
+	return k, k.keepNames(ctx, db, names)
+}
+
+// eachSecret visits the entries of the Secrets, the oldest first. It skips a Secret that it cannot decrypt, whose
+// values the kubelet has hidden in its own messages.
+func eachSecret(ctx context.Context, db sqlx.QueryerContext, visit func(name, value string, revision int64)) error {
+	keys, err := rememberedKeys(ctx, db)
+	if err != nil {
+		return err
+	}
+	rows, err := db.QueryContext(ctx, `SELECT key, mod_revision, CAST(value AS BLOB) FROM kv WHERE id IN (
+		SELECT id FROM kv WHERE key GLOB '/registry/secrets/*' AND version > 0) ORDER BY id`)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var key string
+		var revision int64
+		var stored []byte
+		if err := rows.Scan(&key, &revision, &stored); err != nil {
+			return err
+		}
+		if plain, _, err := keys.Decrypt(key, stored); err == nil {
+			stored = plain
+		}
+		var secret struct{ Data map[string][]byte }
+		_ = json.Unmarshal(stored, &secret) // a damaged entry does not stop the others
+		for _, name := range slices.Sorted(maps.Keys(secret.Data)) {
+			visit(name, string(secret.Data[name]), revision)
+		}
+	}
+	return rows.Err()
+}
+
+// rememberedKeys returns the keys of --encryption-provider-config, if this machine has that file.
+func rememberedKeys(ctx context.Context, db sqlx.QueryerContext) (*encryption.Keys, error) {
+	var paths []string
+	err := sqlx.SelectContext(ctx, db, &paths, `SELECT path.value FROM setting AS s,
+			json_each(iif(json_valid(s.value), s.value, '{}'), '$.flags."encryption-provider-config"') AS path
+		WHERE s.name GLOB 'flags*' AND path.type = 'text'`)
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range paths {
+		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		source := &encryption.Source{Path: path}
+		if _, err := source.Load(); err == nil {
+			return &source.Keys, nil
+		}
+	}
+	return &encryption.Keys{}, nil
+}
+
+// keepNames protects the names that the file shows anyway. If a password is postgres, hiding it in the name of an
+// image would give it away, and the views that look for names in messages would miss them.
+func (k *Known) keepNames(ctx context.Context, db sqlx.QueryerContext, names []string) error {
+	var keys, inPods []string
+	err := sqlx.SelectContext(ctx, db, &keys, `WITH RECURSIVE k (key) AS (
+			SELECT min(key) FROM kv
+			UNION ALL SELECT (SELECT min(key) FROM kv WHERE key > k.key) FROM k WHERE k.key IS NOT NULL)
+		SELECT key FROM k WHERE key IS NOT NULL`)
+	if err != nil {
+		return fmt.Errorf("read the names of objects: %w", err)
+	}
+	for _, key := range keys {
+		resource, _, _ := strings.Cut(strings.TrimPrefix(key, "/registry/"), "/")
+		names = append(names, strings.TrimSuffix(resource, "s")) // as in: secret "db" not found
+		names = append(names, strings.Split(key, "/")...)
+	}
+	err = sqlx.SelectContext(ctx, db, &inPods, `SELECT DISTINCT field.atom
+		FROM kv, json_tree(iif(json_valid(kv.value), kv.value, '{}'), '$.spec') AS field
+		WHERE kv.key GLOB '/registry/pods/*'
+			AND (kv.version = 1 OR kv.id = (SELECT id FROM live WHERE live.key = kv.key))
+			AND field.key IN ('image', 'name', 'key', 'secretName') AND field.type = 'text'`)
+	if err != nil {
+		return fmt.Errorf("read the names in pods: %w", err)
+	}
+	for _, name := range slices.Concat(names, inPods) {
+		if len(k.values.Find(name)) > 0 {
+			k.values.Keep(name)
+		}
+	}
+	return nil
+}
+
+// Text hides the known values in a text, in any spelling.
+func (k *Known) Text(text string) string {
+	if k == nil {
+		return text
+	}
+	return k.values.Hide(text)
+}
+
+type knownKey struct{}
+
+// WithKnown marks work whose result is a file for sharing. Its readers of rows, which also serve the cluster's owner,
+// then hide the values before they shorten or compare a message.
+func WithKnown(ctx context.Context, k *Known) context.Context {
+	return context.WithValue(ctx, knownKey{}, k)
+}
+
+// KnownIn returns nil unless the context comes from WithKnown.
+func KnownIn(ctx context.Context) *Known {
+	k, _ := ctx.Value(knownKey{}).(*Known)
+	return k
+}
