@@ -51,7 +51,7 @@ var derivedOutputs = []secretOutput{
 	{"diagnosis as JSON", "kuberow diagnose -o json || test $? = 1", "", "leaky", showsNeither},
 	{"Raft log", "kuberow raft log --limit 0", "", "vault", showsNeither},
 	{"Git export", "kuberow export --git exported --include-events", "exported", "leaky", showsNeither},
-	{"submission", "kuberow lab submit", "ada.handin", "secrets/default/vault", showsPrinted},
+	{"submission", "kuberow lab submit", "ada.handin", "secrets/default/vault", showsNeither},
 	{
 		"feedback", "test -e ada.handin || kuberow lab submit; kuberow lab grade ./vault ada.handin --json --timeout 5m",
 		"", "password", showsNeither,

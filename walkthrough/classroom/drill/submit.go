@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 
@@ -36,10 +35,6 @@ func Rubric(name string) submission.Rubric {
 
 // work returns the drill's history and result. The caller holds s.mu.
 func (s *session) work(ctx context.Context) (*submission.Work, error) {
-	var history bytes.Buffer
-	if err := submission.Write(ctx, s.desk.Databases(), &history); err != nil {
-		return nil, err
-	}
 	r := submission.Receipt{Exercise: s.options.Name(), Start: s.broken.revision, Results: map[string]submission.Result{
 		factSolved:  {Passed: s.solved(), Seen: describe(s.result)},
 		factUnaided: {Passed: !s.gaveUp},
@@ -57,7 +52,7 @@ func (s *session) work(ctx context.Context) (*submission.Work, error) {
 			r.NodeFiles = append(r.NodeFiles, c.by.Key)
 		}
 	}
-	return &submission.Work{History: history.Bytes(), Receipt: r}, nil
+	return submission.NewWork(ctx, s.desk.Databases(), r)
 }
 
 // keepSolved saves the work of a solved drill, and returns a line that says how to submit it.

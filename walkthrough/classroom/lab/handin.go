@@ -74,7 +74,7 @@ func handIn(
 		}
 	}
 	name = filepath.Join(into, submission.Slug(whose.Student)+submission.Suffix)
-	if err := submission.WriteFile(ctx, files, name); err != nil {
+	if err := submission.WriteFile(ctx, files, name, Given(dir)); err != nil {
 		return "", 0, err
 	}
 	info, err := os.Stat(name)

@@ -157,7 +157,8 @@ func (l *Lab) writeFiles(ctx context.Context, d *play.Desk) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(a.writeStarterFiles(d.Dir()), l.saveCheck(d.Dir()), a.savePractice(ctx, d))
+	dir := d.Dir()
+	return errors.Join(a.writeStarterFiles(dir), a.saveGiven(ctx, dir), l.saveCheck(dir), a.savePractice(ctx, d))
 }
 
 // openingScreen saves the task, and returns it as Markdown with the commands that every lab has.

@@ -149,7 +149,7 @@ func (l *Lab) tryStart(ctx context.Context, student, dir string) (early []string
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
 	untouched := dir + submission.Suffix
-	if err := submission.WriteFile(ctx, d.Databases(), untouched); err != nil {
+	if err := submission.WriteFile(ctx, d.Databases(), untouched, Given(filepath.Join(dir, ".kuberow"))); err != nil {
 		return nil, err
 	}
 	if l.files["check.sql"] != nil {
@@ -182,7 +182,7 @@ func (l *Lab) try(ctx context.Context, answer *answer, student, start, handin st
 	if err := a.within(d, files, func() error { return a.typeAll(ctx, d, linesOf(answer.typed), answer.by) }); err != nil {
 		return err
 	}
-	return submission.WriteFile(ctx, d.Databases(), handin)
+	return submission.WriteFile(ctx, d.Databases(), handin, Given(filepath.Join(start, ".kuberow")))
 }
 
 // copyCluster copies what a cluster goes on from. Members also need the keys by which they know each other.

@@ -1,7 +1,6 @@
 package lesson
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"strings"
@@ -32,16 +31,14 @@ func (a *Attempt) work(ctx context.Context) (*submission.Work, error) {
 	if a.solvedWork != nil {
 		return a.solvedWork, nil
 	}
-	var history bytes.Buffer
-	if err := submission.Write(ctx, a.Desk.Databases(), &history); err != nil {
-		return nil, err
-	}
 	r := submission.Receipt{
 		Exercise: a.Rubric().Name, Version: a.identity, Checksum: a.checksum, Start: a.exerciseStart,
 		Names: a.names.Words(), Results: map[string]submission.Result{}, Solution: a.sawSolution,
 	}
+	var queries []string // which the grader repeats
 	for _, c := range a.Checks {
 		r.Facts = append(r.Facts, c.Fact)
+		queries = append(queries, a.names.Replace(c.SQL))
 	}
 	if err := a.Desk.Database().GetContext(ctx, &r.Now, `SELECT now FROM clock`); err != nil {
 		return nil, err
@@ -52,7 +49,7 @@ func (a *Attempt) work(ctx context.Context) (*submission.Work, error) {
 			r.Results[a.Checks[i].Fact] = submission.Result{Passed: f.true, Seen: f.sees}
 		}
 	}
-	return &submission.Work{History: history.Bytes(), Receipt: r}, nil
+	return submission.NewWork(ctx, a.Desk.Databases(), r, queries...)
 }
 
 // keepSolved saves the work of an attempt that was just solved. It returns Markdown that says how to submit it.

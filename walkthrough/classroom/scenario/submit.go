@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"time"
@@ -61,10 +60,6 @@ func (a *attempt) progress() play.Progress {
 }
 
 func (a *attempt) work(ctx context.Context) (*submission.Work, error) {
-	var history bytes.Buffer
-	if err := submission.Write(ctx, a.desk.Databases(), &history); err != nil {
-		return nil, err
-	}
 	rubric := Rubric(a.scenario)
 	r := submission.Receipt{
 		Exercise: rubric.Name, Version: rubric.Version, Start: a.Start, Now: time.Now().Unix(),
@@ -76,7 +71,7 @@ func (a *attempt) work(ctx context.Context) (*submission.Work, error) {
 	for _, shown := range a.Hints {
 		r.Hints += shown
 	}
-	return &submission.Work{History: history.Bytes(), Receipt: r}, nil
+	return submission.NewWork(ctx, a.desk.Databases(), r)
 }
 
 // submit runs no check, because a script may change the cluster.

@@ -13,14 +13,18 @@ package submission
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/atomicfile"
 )
@@ -78,6 +82,25 @@ type Check struct {
 type Work struct {
 	History []byte // compressed, as a lab's submission is
 	Receipt Receipt
+}
+
+// NewWork reads a cluster's history, as Write does, and hides Secret values in what the receipt's checks saw.
+func NewWork(ctx context.Context, members []*sqlx.DB, r Receipt, given ...string) (*Work, error) {
+	var history bytes.Buffer
+	if err := Write(ctx, members, &history, given...); err != nil {
+		return nil, err
+	}
+	newest, _, err := split(ctx, members)
+	if err != nil {
+		return nil, err
+	}
+	known, err := readKnown(ctx, newest, given)
+	r.Results = maps.Clone(r.Results)
+	for fact, result := range r.Results {
+		result.Seen = known.Text(result.Seen)
+		r.Results[fact] = result
+	}
+	return &Work{History: history.Bytes(), Receipt: r}, err
 }
 
 // File returns the contents of the submission file. A reader of gzip continues into the second stream.

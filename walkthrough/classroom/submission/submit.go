@@ -43,8 +43,8 @@ const (
 const InferredColumn = 16
 
 // WriteFile writes the file that a student hands in; it is there whole, or as it was.
-func WriteFile(ctx context.Context, members []*sqlx.DB, path string) error {
-	return replaceSubmission(path, func(out io.Writer) error { return Write(ctx, members, out) })
+func WriteFile(ctx context.Context, members []*sqlx.DB, path string, given ...string) error {
+	return replaceSubmission(path, func(out io.Writer) error { return Write(ctx, members, out, given...) })
 }
 
 func replaceSubmission(path string, write func(io.Writer) error) error {
@@ -55,7 +55,8 @@ func replaceSubmission(path string, write func(io.Writer) error) error {
 }
 
 // Write writes what a student hands in, as of one moment. The members of a cluster have the same history, but one may be behind.
-func Write(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
+// given is the exercise's own text; see readKnown.
+func Write(ctx context.Context, members []*sqlx.DB, out io.Writer, given ...string) error {
 	newest, others, err := split(ctx, members)
 	if err != nil {
 		return err
@@ -65,6 +66,10 @@ func Write(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
 		return fmt.Errorf("read the cluster: %w", err)
 	}
 	defer tx.Rollback()
+	known, err := readKnown(ctx, tx, given)
+	if err != nil {
+		return err
+	}
 	packed, err := gzip.NewWriterLevel(out, gzip.BestCompression)
 	if err != nil {
 		return err
@@ -74,12 +79,12 @@ func Write(ctx context.Context, members []*sqlx.DB, out io.Writer) error {
 	lines.SetEscapeHTML(false)
 	salt := []byte(rand.Text())
 	for _, table := range Tables {
-		if err := writeRows(ctx, tx, table, salt, lines); err != nil {
+		if err := writeRows(ctx, tx, table, salt, known, lines); err != nil {
 			return fmt.Errorf("export table %s: %w", table, err)
 		}
 	}
 	for _, db := range others {
-		if err := writeRows(ctx, db, overwritten, salt, lines); err != nil {
+		if err := writeRows(ctx, db, overwritten, salt, known, lines); err != nil {
 			return fmt.Errorf("export table %s: %w", overwritten, err)
 		}
 	}
@@ -104,7 +109,9 @@ func split(ctx context.Context, members []*sqlx.DB) (newest *sqlx.DB, others []*
 	return members[best], slices.Delete(slices.Clone(members), best, best+1), nil
 }
 
-func writeRows(ctx context.Context, db sqlx.QueryerContext, table string, salt []byte, lines *json.Encoder) error {
+func writeRows(
+	ctx context.Context, db sqlx.QueryerContext, table string, salt []byte, known *redact.Known, lines *json.Encoder,
+) error {
 	rows, err := db.QueryxContext(ctx, `SELECT `+sqlstore.Columns(table)+` FROM `+table+` ORDER BY 1`)
 	if err != nil {
 		return err
@@ -124,14 +131,15 @@ func writeRows(ctx context.Context, db sqlx.QueryerContext, table string, salt [
 				row[i] = string(bytes)
 			}
 			if command, ok := row[i].(string); ok && columns[i] == "command" {
-				row[i] = redact.Command(command)
+				row[i] = known.Text(redact.Command(command))
 			}
 		}
 		if table == overwritten {
 			row[0] = nil // each member counts its own
 		}
 		if table == "kv" && row[ValueColumn] != nil {
-			if row[ValueColumn], err = hashed(row[KeyColumn].(string), row[ValueColumn].(string), salt); err != nil {
+			value := known.Messages([]byte(row[ValueColumn].(string)))
+			if row[ValueColumn], err = hashed(row[KeyColumn].(string), string(value), salt); err != nil {
 				return err
 			}
 		}

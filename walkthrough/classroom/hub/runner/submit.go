@@ -56,9 +56,13 @@ func (h *host) settled(ctx context.Context) *play.Desk {
 	return shell.desk
 }
 
+func writeLab(ctx context.Context, desk *play.Desk, file *bytes.Buffer) error {
+	return submission.Write(ctx, desk.Databases(), file, lab.Given(filepath.Join(desk.Dir(), ".kuberow")))
+}
+
 func (h *host) submitLab(ctx context.Context, _ play.Request) play.Reply {
 	var file bytes.Buffer
-	if err := submission.Write(ctx, h.settled(ctx).Databases(), &file); err != nil {
+	if err := writeLab(ctx, h.settled(ctx), &file); err != nil {
 		return submitted(err)
 	}
 	return submitted(h.offer(file.Bytes()))
@@ -112,7 +116,7 @@ func (h *host) serveSnapshot(w http.ResponseWriter, r *http.Request, s *shell) e
 	desk := h.settled(ctx)
 	if h.traits.ManualSubmit {
 		var file bytes.Buffer
-		if err := submission.Write(ctx, desk.Databases(), &file); err != nil {
+		if err := writeLab(ctx, desk, &file); err != nil {
 			return err
 		}
 		_, err := file.WriteTo(w)

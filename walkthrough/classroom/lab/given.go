@@ -1,0 +1,29 @@
+package lab
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+)
+
+// givenFile, in the data directory, has the task and the starter files before the student edited them.
+const givenFile = "given.txt"
+
+func (a *attempt) saveGiven(ctx context.Context, dir string) error {
+	text := a.names.ReplaceMarkdown(ctx, string(a.files["task.md"])) + "\n"
+	for _, file := range a.starterFiles() {
+		_, contents, err := a.place(dir, file)
+		if err != nil {
+			return err
+		}
+		text += contents + "\n"
+	}
+	return os.WriteFile(filepath.Join(dir, ".kuberow", givenFile), []byte(text), 0o600)
+}
+
+// Given returns the text that the lab of a data directory gave to its student. A submission does not hide the Secret
+// values that are in it, because the grader may expect them.
+func Given(dataDir string) string {
+	text, _ := os.ReadFile(filepath.Join(dataDir, givenFile)) // without it, every value is hidden
+	return string(text)
+}

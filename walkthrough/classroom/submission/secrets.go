@@ -1,0 +1,35 @@
+package submission
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/walkthrough/inspect/redact"
+)
+
+// readKnown returns the Secret values to hide in a submission's messages. A grader reads those messages, so two rules
+// keep its verdicts:
+//
+//   - It can expect only a value that the exercise gave to the student, in the given text or in a lab's setup. Such a
+//     value is no secret of the student, and stays visible.
+//   - It can compare messages with each other, so each value has a placeholder of its own.
+func readKnown(ctx context.Context, db sqlx.QueryerContext, given []string) (*redact.Known, error) {
+	text := strings.Join(given, "\n")
+	var setup int64 // the revision of the marker, which a lab's setup creates last
+	err := sqlx.GetContext(ctx, db, &setup,
+		`SELECT coalesce(min(mod_revision), 0) FROM kv WHERE key = '/registry/configmaps/kube-public/lab'`)
+	if err != nil {
+		return nil, fmt.Errorf("find the end of the setup: %w", err)
+	}
+	hidden := 0
+	return redact.ReadKnownFunc(ctx, db, func(value string, revision int64) string {
+		if text != "" && (revision <= setup || strings.Contains(text, value)) {
+			return ""
+		}
+		hidden++
+		return fmt.Sprintf("(hidden %d)", hidden)
+	})
+}
