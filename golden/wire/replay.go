@@ -158,7 +158,11 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 // judge compares a run with a file. Every verdict on formats 3 to 6 comes from here, in a replay and in an update.
 func judge(f *recording.File, run *recording.Run) (report recording.Report, exposesSecret bool) {
 	exposesSecret = f.MaskEscaped(run)
-	return f.Compare(run), exposesSecret
+	report = f.Compare(run)
+	if len(report) > 0 && f.PassesUnmasked(run) {
+		return nil, true
+	}
+	return report, exposesSecret
 }
 
 func (p *Replay) printPassed(requests int) {

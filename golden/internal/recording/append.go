@@ -107,6 +107,11 @@ func (s *secrets) learnFlags(words []string) {
 	for _, m := range matches {
 		s.learn(m[1], m[2])
 	}
+	for value, name := range s.released { // a replay needs the other values, which may decide what a chart does
+		if strings.Contains(command, value) {
+			s.learnNested(name, name+"="+value)
+		}
+	}
 }
 
 // hideInArgument leaves the names of files alone, which the command needs.

@@ -27,6 +27,8 @@ type secrets struct {
 	// nestedOnly is like keys, for the values that only format 4 masks.
 	nestedOnly map[string]string
 	decoded    map[string]bool // the passwords of URLs, without their escapes
+	// released is like keys, for the values of Helm releases. Only output hides those; see secrets_packed.go.
+	released map[string]string
 
 	readPacked bool // see secrets_packed.go
 }
@@ -34,7 +36,7 @@ type secrets struct {
 func newSecrets() secrets {
 	return secrets{
 		keys: map[string]string{}, public: map[string]time.Time{},
-		nestedOnly: map[string]string{}, decoded: map[string]bool{},
+		nestedOnly: map[string]string{}, decoded: map[string]bool{}, released: map[string]string{},
 	}
 }
 
@@ -119,6 +121,9 @@ func (s *secrets) markAll(key string, v any, encoded bool) any {
 	if plain, err := base64.StdEncoding.DecodeString(text); encoded && err == nil {
 		text = string(plain)
 	}
+	if _, known := s.keys[text]; !known {
+		maps.Copy(s.released, textmask.ReleaseValues(text))
+	}
 	s.learn(key, text)
 	s.learnNested(key, text)
 	return secretValue{text}
@@ -184,11 +189,14 @@ func matcherOf(entries []textmask.Entry) *textmask.Matcher {
 
 func (s *secrets) entries(at time.Time, inOutput bool, format int) (entries []textmask.Entry) {
 	forms := map[string]string{}
-	keys := s.keys
-	if format >= NestedFormat {
-		keys = maps.Clone(s.nestedOnly)
-		maps.Copy(keys, s.keys)
+	keys := map[string]string{}
+	if inOutput {
+		maps.Copy(keys, s.released)
 	}
+	if format >= NestedFormat {
+		maps.Copy(keys, s.nestedOnly)
+	}
+	maps.Copy(keys, s.keys)
 	for _, value := range slices.Sorted(maps.Keys(keys)) {
 		if since, found := s.public[value]; found && !since.After(at) {
 			continue

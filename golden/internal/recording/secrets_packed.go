@@ -9,7 +9,7 @@ import (
 )
 
 // A command may unpack a compressed Secret, as "helm get values" does with a release, and print any part of it.
-// No mask can recognize that. So once a run on the user's server has read one, its output is not recorded.
+// Masks know only a release's values. So once a run on the user's server has read one, its output is not recorded.
 
 // WithheldNotice explains that to the user.
 const WithheldNotice = "The output is not recorded: a command read a compressed Secret, such as a Helm release."
@@ -60,6 +60,21 @@ func (r *Run) ReadPacked() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.secrets.readPacked
+}
+
+// PassesUnmasked reports whether a file matches a run if the values of Helm releases are left readable, as they are
+// in the files of earlier versions.
+func (f *File) PassesUnmasked(run *Run) bool {
+	swap := func(with map[string]string) (was map[string]string) {
+		run.mu.Lock()
+		defer run.mu.Unlock()
+		was = run.secrets.released
+		run.secrets.released = with
+		return was
+	}
+	released := swap(map[string]string{})
+	defer swap(released)
+	return len(released) > 0 && len(f.Compare(run)) == 0
 }
 
 // anyOutput matches whatever a command prints.
