@@ -11,7 +11,7 @@ var minikubeAdvice = map[string]string{
 	"image":      "use docker build or docker load, because pods on Docker use your engine's images",
 	"ip":         "use 127.0.0.1, where node ports and Ingresses are open",
 	"logs":       "read the output of kuberow serve",
-	"mount":      "use a hostPath volume, which has your files if pods run on Docker",
+	"mount":      "use a hostPath volume, which has your files on Docker with --separate-nodes=false",
 	"profile":    "give each cluster its own --data-dir",
 	"service":    "run kuberow url service/NAME",
 	"start":      "run kuberow serve, and continue in a second terminal",

@@ -39,11 +39,31 @@ type hostPorts struct {
 }
 
 // enginePortsOf returns the host ports that the engine publishes. Those of a separate node are the agent's job.
-func (r *Runtime) enginePortsOf(pod *corev1.Pod) []container.Port {
+func (r *Runtime) enginePortsOf(pod *corev1.Pod) (ports []container.Port) {
 	if r.Nodes.Separate() {
 		return nil
 	}
-	return hostPortsOf(pod)
+	for _, p := range hostPortsOf(pod) {
+		addresses := []string{p.IP}
+		if p.IP == "" || r.Guarded && net.ParseIP(p.IP).IsUnspecified() {
+			addresses = r.insideAddresses()
+		}
+		for _, p.IP = range addresses {
+			ports = append(ports, p)
+		}
+	}
+	return ports
+}
+
+// insideAddresses returns those of a shared node that the user's network cannot reach. An engine that is rootless or
+// in a virtual machine publishes ports on the user's machine, which does not have the gateway's address.
+func (r *Runtime) insideAddresses() []string {
+	own, _ := net.InterfaceAddrs() // the loopback address is enough for a pod to start
+	isGateway := func(a net.Addr) bool { return strings.HasPrefix(a.String(), r.Gateway+"/") }
+	if slices.ContainsFunc(own, isGateway) {
+		return []string{"127.0.0.1", r.Gateway}
+	}
+	return []string{"127.0.0.1"}
 }
 
 func hostPortsOf(pod *corev1.Pod) (ports []container.Port) {

@@ -41,6 +41,9 @@ func (r *Runtime) addMount(
 	if r.isOnDisk(m.HostPath) {
 		return r.mountFromDisk(ctx, host, f, pod, m)
 	}
+	if r.isGuarded(m.HostPath) && !m.ReadOnly {
+		return refuseWriting(m.HostPath)
+	}
 	if m.HostPath != "" {
 		from, err := r.hostSubPath(ctx, m.HostPath, m.SubPath)
 		if err == nil {

@@ -123,6 +123,9 @@ func (r *Runtime) openDisk(ctx context.Context, node string) (*agent.Files, erro
 // CheckHostPathOnNode is CheckHostPath for the pods of one node.
 func (r *Runtime) CheckHostPathOnNode(ctx context.Context, node, name string, kind corev1.HostPathType) error {
 	want, checked := podspec.HostPathTypes[kind]
+	if r.isGuarded(name) {
+		return r.checkGuardedPath(ctx, name, kind)
+	}
 	if !checked || !r.isOnDisk(name) {
 		return r.CheckHostPath(ctx, name, kind)
 	}

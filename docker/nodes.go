@@ -23,7 +23,7 @@ import (
 	"kuberow/docker/internal/agentlink"
 )
 
-// With --separate-nodes, each node is a pause container on the pod network. It holds the node's network namespace,
+// By default, each node is a pause container on the pod network. It holds the node's network namespace,
 // which hostNetwork pods join, and mounts the volume that is the node's disk (nodedisk.go). The agent does the rest.
 
 const (

@@ -63,6 +63,7 @@ type Config struct {
 
 	Nodes      dockerhost.Nodes // without it, no node is separate or has a kubelet port
 	KnownDisks int              // the number of separate nodes that have had a disk before
+	Guarded    bool             // the nodes share the engine's machine, but the user has not asked for that
 }
 
 // Clock tells the cluster's time from the machine's, which is the engine's: the cluster's may have been moved forward.

@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"context"
 	"fmt"
 	"path"
 	"slices"
@@ -39,6 +40,30 @@ func (r *Runtime) SharedNodeWarnings(pod *corev1.Pod, volumes []kubelet.Mount) (
 	return slices.Compact(warnings)
 }
 
+// isGuarded reports whether a hostPath has the user's own files, although the user has not chosen to share them.
+func (r *Runtime) isGuarded(hostPath string) bool {
+	return r.Guarded && hostPath != "" && !isEnginePath(hostPath)
+}
+
+func refuseWriting(hostPath string) error {
+	return fmt.Errorf("the hostPath %s is on the real machine that runs Docker, because the nodes cannot be "+
+		"separate; to let pods write there, restart the server with --separate-nodes=false", hostPath)
+}
+
+// checkGuardedPath is CheckHostPath, except that it creates nothing.
+func (r *Runtime) checkGuardedPath(ctx context.Context, name string, kind corev1.HostPathType) error {
+	existing, creates := map[corev1.HostPathType]corev1.HostPathType{
+		corev1.HostPathDirectoryOrCreate: corev1.HostPathDirectory, corev1.HostPathFileOrCreate: corev1.HostPathFile,
+	}[kind]
+	if !creates {
+		return r.CheckHostPath(ctx, name, kind)
+	}
+	if err := r.CheckHostPath(ctx, name, existing); err != nil {
+		return fmt.Errorf("%w: %w", refuseWriting(name), err)
+	}
+	return nil
+}
+
 // homes are where users keep their source, as an engine on Linux, macOS or Windows names it.
 var homes = []string{"/home", "/root", "/Users", "/mnt/c", "/host_mnt", "/run/desktop/mnt/host"}
 
@@ -48,7 +73,7 @@ func (r *Runtime) SeparateNodeWarnings(volumes []kubelet.Mount) (warnings []stri
 		isInHome := slices.ContainsFunc(homes, func(dir string) bool { return isWithin(m.HostPath, dir) })
 		if isInHome && r.isOnDisk(m.HostPath) {
 			warnings = append(warnings, fmt.Sprintf("The path %s is on the node's own disk, and has none of your "+
-				"machine's files. Build them into the image, or use a cluster without --separate-nodes.", m.HostPath))
+				"machine's files. Build them into the image, or use a cluster with --separate-nodes=false.", m.HostPath))
 		}
 	}
 	return slices.Compact(warnings)

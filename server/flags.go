@@ -97,8 +97,9 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 				"exit); a cluster remembers its mode (default full; ready for --ephemeral, and for a cluster of "+
 				"an earlier release that stored none)")
 		f.BoolVar(&c.SeparateNodes, "separate-nodes", false,
-			"Give each node its own disk, address and log files, instead of those of the machine that runs Docker. "+
-				"Implies pods on Docker; only a new cluster can take this flag, and keeps it")
+			"Give each node its own disk, address and log files; false shares those of the machine that runs Docker. "+
+				"True implies pods on Docker. A cluster keeps the setting of its first run there (default true on "+
+				"Docker, if the engine allows)")
 		f.BoolVar(&c.SystemPods, "system-pods", false,
 			"Simulate a kubeadm cluster: add a control-plane node, and give nodes files, static pods and kuberow "+
 				"ssh. Implies simulated pods in full mode; once a cluster has this flag, it keeps it")

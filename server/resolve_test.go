@@ -140,7 +140,7 @@ func TestOnlyANewClusterChoosesSeparateNodes(t *testing.T) {
 	}
 
 	shared := newPaperCluster(t)
-	shared.start("--container-runtime=docker")
+	shared.start("--container-runtime=docker --separate-nodes=false")
 	for _, bad := range []struct {
 		cluster    *paperCluster
 		args, want string
@@ -152,6 +152,45 @@ func TestOnlyANewClusterChoosesSeparateNodes(t *testing.T) {
 		if _, err := bad.cluster.resolve(bad.args); err == nil || !strings.Contains(err.Error(), bad.want) {
 			t.Errorf("%s: got %v, want %q", bad.args, err, bad.want)
 		}
+	}
+}
+
+func TestNodesAreSeparateFromTheFirstRunOnDocker(t *testing.T) {
+	type record = settings.RuntimeRecord
+	const docker = "--container-runtime=docker"
+	const share = " --separate-nodes=false"
+	for _, tc := range []struct {
+		name         string
+		before, args string // of an earlier start, if any, and of this one
+		last         record
+		want         settings.Isolation
+	}{
+		{name: "new", want: settings.Separate},
+		{name: "asked to share", args: share, want: settings.Shared},
+		{name: "only simulated", args: docker, last: record{Name: settings.Simulated}, want: settings.Separate},
+		{name: "fork of a shared cluster", before: docker + share, args: docker, want: settings.Shared},
+		{name: "earlier release", last: record{Name: settings.Docker}, want: settings.Shared},
+		{
+			name: "earlier release, simulated since", args: docker,
+			last: record{Name: settings.Simulated, Cluster: "1"}, want: settings.Shared,
+		},
+		{name: "guarded", last: record{Name: settings.Docker, Isolation: settings.Guarded}, want: settings.Guarded},
+		{
+			name: "guarded, asked to share", args: share,
+			last: record{Name: settings.Docker, Isolation: settings.Guarded}, want: settings.Shared,
+		},
+	} {
+		c := newPaperCluster(t)
+		if tc.before != "" {
+			c.start(tc.before)
+		}
+		c.stored.Runtime = tc.last
+		if s := c.start(tc.args); s.Isolation != tc.want || s.DockerNodes().Separate() != (tc.want == settings.Separate) {
+			t.Errorf("%s: got %s and the nodes %+v, want %s", tc.name, s.Isolation, s.DockerNodes(), tc.want)
+		}
+	}
+	if s := newPaperCluster(t).start("--nodes=1000"); s.Runtime != settings.Auto {
+		t.Errorf("the default changed the runtime to %s", s.Runtime)
 	}
 }
 

@@ -15,7 +15,7 @@ var features = []Feature{
 	},
 	{
 		Name: SeparateNodes, Flag: "--separate-nodes", Page: "docker.md#separate-nodes", Requires: []Name{Docker},
-		Summary: "Each node has its own disk, address and logs.",
+		Summary: "Each node has its own disk, address and logs, as is the default on Docker.",
 	},
 	{
 		Name: RealNodes, Flag: "--container-runtime=none", Page: "nodes.md",

@@ -14,7 +14,7 @@ import (
 
 // recordSimulated stores that pods are simulated. The record keeps the former engine while containers may be there.
 func (t *Term) recordSimulated(ctx context.Context, last settings.RuntimeRecord) error {
-	done := settings.RuntimeRecord{Name: settings.Simulated}
+	done := settings.RuntimeRecord{Name: settings.Simulated, Isolation: last.DockerIsolation()}
 	switching := last.Name == settings.Docker
 	if !switching && last.Cluster == "" {
 		t.saveRuntime(ctx, done)
@@ -26,6 +26,7 @@ func (t *Term) recordSimulated(ctx context.Context, last settings.RuntimeRecord)
 	}
 	left := settings.RuntimeRecord{
 		Name: settings.Simulated, Cluster: datadir.DockerName(id), Machine: last.Machine, Engine: last.Engine,
+		Isolation: done.Isolation,
 	}
 	if restored := last.Cluster != "" && last.Cluster != left.Cluster; restored {
 		t.saveRuntime(ctx, done)

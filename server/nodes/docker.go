@@ -65,18 +65,31 @@ func (d *dockerNodes) probe(ctx context.Context) (*settings.Settings, error) {
 	return d.config.On(settings.Docker, "")
 }
 
-// checkSeparateNodes rejects an engine that cannot run them, before the cluster has anything there.
+// checkSeparateNodes finds out whether an engine can run them, before the cluster has anything there. If not, a
+// cluster that can do without them gets guarded nodes.
 func (d *dockerNodes) checkSeparateNodes(ctx context.Context, engine *dockerhost.Engine) error {
 	last := d.config.Stored.Runtime
-	if !d.config.SeparateNodes || last.Name == settings.Docker && last.Engine == engine.Identity {
+	if d.config.Isolation != settings.Separate || last.Name == settings.Docker && last.Engine == engine.Identity {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	if err := docker.CheckSeparateNodes(ctx, engine.Client); err != nil {
-		return fmt.Errorf("%s cannot run separate nodes, so nothing was started on it: %w; or use a cluster without "+
-			"--separate-nodes", engine.Product, err)
+	err := d.config.CheckNodeRange()
+	if err == nil {
+		err = docker.CheckSeparateNodes(ctx, engine.Client)
 	}
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil: // the answer is unknown, and a cluster keeps its kind of nodes
+		return fmt.Errorf("check whether %s can run separate nodes: %w", engine.Product, err)
+	case !d.config.MayShareNodes():
+		return fmt.Errorf("%s cannot run separate nodes, so nothing was started on it: %w; or use a new cluster with "+
+			"--separate-nodes=false", engine.Product, err)
+	}
+	d.log.Warn("the nodes cannot be separate, so they share the engine's machine; pods get no writable hostPath "+
+		"until you pass --separate-nodes=false", "cause", err)
+	d.config = d.config.WithGuardedNodes()
 	return nil
 }
 
@@ -84,11 +97,11 @@ func (d *dockerNodes) Describe() string {
 	if d.absent != nil {
 		return fmt.Sprintf("waiting for Docker, and the nodes are NotReady (%v)", d.absent)
 	}
-	text := "containers of " + d.engine.Load().Product
-	if d.config.SeparateNodes {
-		text += " on separate nodes"
+	nodes := " on nodes that share its machine"
+	if d.config.Isolation == settings.Separate {
+		nodes = " on separate nodes"
 	}
-	return text + d.describeGaps()
+	return "containers of " + d.engine.Load().Product + nodes + d.describeGaps()
 }
 
 // describeGaps names the missing abilities that the runtime does not warn about.
@@ -159,6 +172,7 @@ func (d *dockerNodes) dockerConfig(clock *clock.Stepped) docker.Config {
 		PodCIDR: d.config.ClusterCIDR, ServiceCIDR: d.config.ServiceClusterIPRange, ClusterDNS: d.config.ServiceIP(10),
 		ClusterDomain: d.config.ClusterDomain, Clock: clock, Logger: d.log,
 		Nodes: d.config.DockerNodes(), KnownDisks: d.config.Stored.Runtime.Nodes.Count,
+		Guarded: d.config.Isolation == settings.Guarded,
 	}
 }
 
@@ -214,10 +228,14 @@ func (d *dockerNodes) record(ctx context.Context, t *Term) error {
 	if last.Name != settings.Docker {
 		t.warnOfSimulatedJobs(ctx)
 	}
+	isolation := d.config.Isolation
+	if isolation == settings.Guarded && last.DockerIsolation() == settings.Shared {
+		isolation = settings.Shared // another member was given the flag since this one started
+	}
 	save := func() {
 		record := settings.RuntimeRecord{
 			Name: settings.Docker, Cluster: d.owner.ID, Machine: d.config.Stored.Machine(),
-			Engine: d.engine.Load().Identity, Ranges: d.config.Ranges(),
+			Engine: d.engine.Load().Identity, Ranges: d.config.Ranges(), Isolation: isolation,
 		}
 		if t.dockerNodes.Separate() {
 			record.Nodes = t.dockerNodes

@@ -82,7 +82,7 @@ type Flags struct {
 	Zones            []string // assigned to the nodes in turn
 	PodSimulation    string   // full or ready; empty for the stored or default mode
 	SystemPods       bool     // give the nodes an operating system, and add a control plane node
-	SeparateNodes    bool     // on Docker, give each node its own disk and network namespace
+	SeparateNodes    bool     // insist on Docker and separate nodes; see Settings.Isolation
 	Isolated         bool     // objects cannot make the server connect outside the cluster, or open host ports
 	AddOns           bool     // with SystemPods: add kube-proxy and a Corefile, as NodeNames does too
 	HideCauses       bool     // with SystemPods: do not tell clients which component or file is broken

@@ -122,9 +122,10 @@ func (s *Settings) forgetReplaced(record Record, set map[string]bool) {
 	}
 }
 
-// note records a flag of this start, unless it has its default value.
+// note records a flag of this start, unless it has its default value. --separate-nodes=false differs from no flag.
 func (s *Settings) note(record Record, flag Flag, host Host) {
-	if s.isDefault(flag) || flag.Name == bindFlag && !net.ParseIP(s.BindAddress).IsUnspecified() {
+	isUsual := s.isDefault(flag) && flag.Name != separateNodesFlag
+	if isUsual || flag.Name == bindFlag && !net.ParseIP(s.BindAddress).IsUnspecified() {
 		return
 	}
 	values := formatField(flag.field(&s.Flags))

@@ -29,6 +29,8 @@ const RuntimeSetting = "container-runtime"
 type RuntimeRecord struct {
 	Name Runtime `json:"name"` // empty for a new cluster; never Auto
 
+	Isolation Isolation `json:"isolation,omitempty"` // on Docker, and after a move from there; see DockerIsolation
+
 	Real RealRecord `json:"real,omitzero"` // set for None
 
 	// The rest is set on Docker. Engine binds only this cluster, and not one that is restored from its snapshot. It

@@ -37,6 +37,8 @@ type Settings struct {
 	Runtime Runtime // unlike ContainerRuntime, it is Auto only for a cluster that has never had one
 	Reason  string  // why pods are simulated; it follows "simulated, " in the ready line
 
+	Isolation Isolation // of the nodes, whenever pods run on Docker
+
 	Explicit   ExplicitRanges
 	NodePorts  PortRange
 	Capacities []corev1.ResourceList // of each node in turn; the last entry applies to the rest

@@ -13,6 +13,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/test/e2e"
 )
 
 var podCount = flag.Int("pods", 50, "number of pods in BenchmarkAgentMemory")
@@ -48,9 +50,9 @@ func BenchmarkAgainstRelease(b *testing.B) {
 	if os.Getenv("KUBEROW_RELEASE") == "" {
 		b.Skip("KUBEROW_RELEASE is not set: run make bench-docker")
 	}
-	current := newCluster(b)
+	current := newClusterOf(b, e2e.Kuberow(b), []string{"--separate-nodes=false"})
 	release := newClusterOf(b, os.Getenv("KUBEROW_RELEASE"), nil)
-	separate := newClusterOf(b, current.binary, []string{"--separate-nodes"})
+	separate := newClusterOf(b, current.binary, nil)
 	order := []*cluster{current, release, separate}
 	for _, c := range order {
 		c.runUntilReady("first") // waits for the agent and the pause image

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httputil"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/client"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
@@ -210,6 +212,63 @@ func TestUserspaceFallback(t *testing.T) {
 	if out := c.kubectl("create -f testdata/isolate.yaml"); !strings.Contains(out, "Warning:") {
 		t.Errorf("no warning that the policy is not enforced: %s", out)
 	}
+}
+
+// The test shares its files with the engine, as a user of Docker on Linux does.
+func TestHostPathLeavesTheMachineAlone(t *testing.T) {
+	t.Parallel()
+	start := func(c *cluster) (pod *corev1.Pod, dir string) {
+		dir = filepath.Join(c.TempDir(), "data")
+		pod = peer("default", "writer", "web")
+		pod.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "data", MountPath: "/data"}}
+		pod.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{
+			HostPath: &corev1.HostPathVolumeSource{Path: dir, Type: new(corev1.HostPathDirectoryOrCreate)},
+		}}}
+		_, err := c.api.CoreV1().Pods("default").Create(c.Context(), pod, metav1.CreateOptions{})
+		c.check(err)
+		return pod, dir
+	}
+	wantOnMachine := func(c *cluster, dir string, want bool) {
+		if _, err := os.Stat(dir); (err == nil) != want {
+			c.Fatalf("want %s on the machine: %t; got the error %v", dir, want, err)
+		}
+	}
+	awaitRefusal := func(c *cluster) {
+		c.eventually(func() error {
+			if out := c.kubectl("get events"); !strings.Contains(out, "restart the server with --separate-nodes=false") {
+				return errors.New(out)
+			}
+			return nil
+		})
+	}
+	t.Run("separate", func(t *testing.T) {
+		c := newCluster(t)
+		pod, dir := start(c)
+		c.await(pod)
+		wantOnMachine(c, dir, false)
+	})
+	t.Run("restricted", func(t *testing.T) {
+		restricted := "DOCKER_HOST=" + restrictedEngine(t)
+		c := newCluster(t, restricted)
+		_, missing := start(c)
+		awaitRefusal(c)
+		wantOnMachine(c, missing, false)
+		c.kubectl("delete pod writer --grace-period=1")
+
+		t.Log("a directory that exists is refused too, even after a restart")
+		c.kill()
+		c.start(restricted)
+		c.kubectl("delete events --all")
+		pod, dir := start(c)
+		c.check(os.Mkdir(dir, 0o755))
+		c.kubectl("wait pod/writer --timeout 2m --for jsonpath={..waiting.reason}=CreateContainerError")
+		awaitRefusal(c)
+
+		c.kill()
+		c.flags = []string{"--separate-nodes=false"}
+		c.start(restricted)
+		c.await(pod)
+	})
 }
 
 // restrictedEngine returns the address of a proxy that denies containers the engine's PID namespace.

@@ -3,7 +3,9 @@
 package lifecycle
 
 import (
+	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -67,8 +69,9 @@ func TestAFinishedJobNeverRunsAgain(t *testing.T) {
 
 			t.Log("the records go with their pods")
 			want(t, c.kubectl("delete jobs --all"), "deleted")
-			eventually(t, "<location\n>", func() string {
-				return "<" + run("docker", "volume", "ls", filter, `--format={{.Label "kuberow.dev/role"}}`) + ">"
+			eventually(t, "[location persistent-volume]", func() string { // the latter is the node's disk
+				roles := run("docker", "volume", "ls", filter, `--format={{.Label "kuberow.dev/role"}}`)
+				return fmt.Sprint(slices.Sorted(strings.FieldsSeq(roles)))
 			})
 		})
 	}

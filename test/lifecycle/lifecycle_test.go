@@ -27,7 +27,7 @@ func TestClustersShareAnEngine(t *testing.T) {
 	want(t, second.kuberow("down"), "stop it first")
 	want(t, second.stop(), "1 pod is still running")
 	want(t, second.Output(), "kuberow down --data-dir "+second.dir)
-	want(t, second.kuberow("down"), "Kept persistent volumes: 1")
+	want(t, second.kuberow("down"), "Kept persistent volumes: 2") // the claim and the node's disk
 
 	t.Log("down --volumes keeps the data of a cluster that was moved")
 	e2e.Must(t, os.Rename(second.dir, second.dir+"-moved"))
@@ -52,9 +52,9 @@ func TestClustersShareAnEngine(t *testing.T) {
 
 	t.Log("down removes both, but keeps the earlier one's data until it is selected by ID")
 	first.stop()
-	want(t, first.kuberow("down", "--volumes"), "Kept persistent volumes: 1")
+	want(t, first.kuberow("down", "--volumes"), "Kept persistent volumes: 2")
 	e2e.Must(t, os.RemoveAll(first.dir))
-	want(t, first.purge(), "(containers: 0, networks: 0, volumes: 1)")
+	want(t, first.purge(), "(containers: 0, networks: 0, volumes: 2)")
 	want(t, first.kuberow("down"), "Nothing to remove")
 	second.awaitStarts("2")
 }

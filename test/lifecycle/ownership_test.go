@@ -118,7 +118,7 @@ func TestInheritedLabelsDoNotMakeAPod(t *testing.T) {
 
 func TestPodsShareAHostPort(t *testing.T) {
 	setUp(t)
-	c := newCluster(t).serve("--nodes=2")
+	c := newCluster(t).serve("--nodes=2", "--separate-nodes=false")
 	c.await("serviceaccount/default", "get serviceaccounts -o name")
 	port := 20000 + os.Getpid()%10000
 	manifest := filepath.Join(t.TempDir(), "daemonset.yaml")
@@ -145,6 +145,7 @@ spec:
 	want(t, c.kubectl("create -f "+manifest), "created")
 	want(t, c.kubectl("rollout status daemonset/web --timeout=3m"), "successfully")
 	eventually(t, "version=1", fetch)
+	wantNo(t, run("docker", "ps", "--format={{.Ports}}"), fmt.Sprint("0.0.0.0:", port))
 
 	t.Log("the pod that waits takes over when the other stops")
 	publisher := func() string {

@@ -12,13 +12,13 @@ import (
 
 func TestSeparateNodesKeepDataAndLogs(t *testing.T) {
 	setUp(t)
-	c := newCluster(t).serve("--separate-nodes", "--nodes=3")
+	c := newCluster(t).serve("--nodes=3")
 	c.await("serviceaccount/default", "get serviceaccounts -o name")
 	want(t, c.kubectl("create -f testdata/separate.yaml"), "pod/counter created")
 	c.awaitOwnData(1)
 	copied := c.awaitCopiedLog(1)
 
-	// The flag is remembered, and the log continues without a gap or a repeated line.
+	// The nodes stay separate, and the log continues without a gap or a repeated line.
 	_ = c.Stop(syscall.SIGKILL)
 	c.serve("--nodes=3")
 	c.awaitCopiedLog(copied + 100)

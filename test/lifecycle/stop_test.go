@@ -106,7 +106,8 @@ func TestStopKeepsLogsAndFiles(t *testing.T) {
 
 	t.Log("down keeps nothing of a pod that always restarts")
 	c.stop()
-	wantNo(t, c.kuberow("down"), "Kept")
+	want(t, c.kuberow("down"), "Kept persistent volumes: 1. ") // the node's disk
+	wantNo(t, c.purge(), "exit status")
 	want(t, c.kuberow("stop"), "Nothing to stop")
 }
 

@@ -20,7 +20,7 @@ import (
 
 const (
 	onDocker      = "--container-runtime=docker"
-	separateNodes = "--separate-nodes"
+	sharedMachine = "--separate-nodes=false"
 )
 
 var timeout = flag.Duration("wait", 5*time.Minute, "timeout for each condition that a script waits for")
@@ -47,7 +47,7 @@ func newCluster(t *testing.T, dir string) *cluster {
 func startCluster(t *testing.T, flags ...string) *cluster {
 	c := newCluster(t, t.TempDir())
 	c.docker = slices.Contains(flags, onDocker)
-	c.separate = slices.Contains(flags, separateNodes)
+	c.separate = c.docker && !slices.Contains(flags, sharedMachine)
 	server := e2e.Serve(t, c.kuberow(append([]string{"serve", "--secure-port=0", "--nodes=2"}, flags...)...))
 	t.Cleanup(func() {
 		_ = server.Stop(os.Interrupt) // the check below finds any damage

@@ -3,7 +3,7 @@
 // Each runtime has one cluster, and each script in testdata has its own namespace, $NS. Scripts name their images as
 // $BUSYBOX, $NGINX and $AGNHOST, and use the commands in commands_test.go in addition to testscript's own.
 // The conditions [docker], [separate] and [ability:NAME] select lines. The scripts in testdata/docker run only on
-// Docker, and those in testdata/separate only with --separate-nodes. make nodes runs the scripts about a pod's
+// Docker, and those in testdata/separate need three separate nodes. make nodes runs the scripts about a pod's
 // lifecycle on a stock kubelet too, which shows that they expect the right results.
 package pods
 
@@ -43,12 +43,13 @@ func TestDocker(t *testing.T) {
 	runOnDocker(t, slices.Concat(scripts(t, *all), scriptsIn(t, "testdata/docker")))
 }
 
+func TestDockerOnSharedMachine(t *testing.T) {
+	files := []string{"testdata/outside-node-port.txtar"}
+	runOnDocker(t, append(files, scriptsIn(t, "testdata/docker")...), sharedMachine)
+}
+
 func TestSeparateNodes(t *testing.T) {
-	files := slices.Concat(scriptsIn(t, "testdata/docker"), scriptsIn(t, "testdata/separate"))
-	if *all {
-		files = append(files, scripts(t, true)...)
-	}
-	runOnDocker(t, files, separateNodes, "--nodes=3")
+	runOnDocker(t, scriptsIn(t, "testdata/separate"), "--nodes=3")
 }
 
 func runOnDocker(t *testing.T, files []string, flags ...string) {
