@@ -3,11 +3,13 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/screen"
 	"kuberow/server/datadir"
+	"kuberow/server/nodes"
 )
 
 // Snapshots, with the verbs and flags of etcdctl and etcdutl.
@@ -19,7 +21,9 @@ func snapshotCommand() *cobra.Command {
 cluster.db can be incomplete or damaged.
 
 A snapshot is a SQLite database with every object and its history, including Secrets as they are stored,
-so store it securely. It does not include the keys in pki/; back those up separately.`,
+so store it securely. It does not include the keys in pki/; back those up separately.
+
+On Docker, it also has the files of claims and of nodes' disks. Their containers are paused during the copy.`,
 		Example: "  kuberow snapshot save monday.db\n  kuberow snapshot status monday.db\n  kuberow snapshot restore monday.db --data-dir again --pki .kuberow/pki",
 		Args:    onlySubcommands("unknown subcommand %q; use save FILE, status FILE or restore FILE"),
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
@@ -29,7 +33,7 @@ so store it securely. It does not include the keys in pki/; back those up separa
 		RunE: func(c *cobra.Command, args []string) error {
 			return datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout())
 		},
-	}, snapshotRestore())
+	}, snapshotRestore(), snapshotPause())
 	return c
 }
 
@@ -45,10 +49,15 @@ func snapshotSave() *cobra.Command {
 	c := &cobra.Command{
 		Use: "save FILE", Short: "Save a snapshot of a running or stopped cluster", Args: oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := datadir.SaveSnapshot(c.Context(), dir, args[0]); err != nil {
+			unsaved, err := nodes.SaveSnapshot(c.Context(), dir, args[0], pauseInChild)
+			if err != nil {
 				return err
 			}
-			return datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout())
+			if err := datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout()); err != nil || len(unsaved) == 0 {
+				return err
+			}
+			return fmt.Errorf("%s was saved without the files of these volumes:\n  %s",
+				args[0], strings.Join(unsaved, "\n  "))
 		},
 	}
 	dataDir(c, &dir)

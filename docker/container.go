@@ -23,6 +23,9 @@ func (r *Runtime) StartContainer(ctx context.Context, c kubelet.ContainerConfig)
 	if err := r.verifyNonRoot(ctx, c); err != nil {
 		return "", err
 	}
+	if err := r.awaitSnapshot(ctx, c.Mounts); err != nil {
+		return "", err
+	}
 	f, err := r.openPodFiles(ctx, c.Pod.UID)
 	if err != nil {
 		return "", err

@@ -234,6 +234,9 @@ func (r *Runtime) Events(ctx context.Context) (<-chan types.UID, error) {
 			select {
 			case m := <-messages:
 				r.noteEvent(m)
+				if _, isPause := m.Actor.Attributes[labelPaused]; isPause {
+					r.reviewPauses(ctx)
+				}
 				if m.Action == events.ActionOOM && isPodContainer(m.Actor) {
 					go r.killAfterOOM(ctx, m.Actor.ID)
 				}

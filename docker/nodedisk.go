@@ -50,7 +50,7 @@ func (r *Runtime) isOnDisk(hostPath string) bool {
 	return r.Nodes.Separate() && hostPath != "" && !isEnginePath(hostPath)
 }
 
-func (r *Runtime) diskName(node string) string { return r.persistentName("disk-" + node) }
+func (r *Runtime) diskName(node string) string { return r.persistentName(DiskHandle(node)) }
 
 // ensureDisk creates the volume of a node unless it exists.
 func (r *Runtime) ensureDisk(ctx context.Context, node string) error {

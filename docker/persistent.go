@@ -90,6 +90,9 @@ func (r *Runtime) createPersistent(
 
 // HasVolume reports whether the engine has a persistent volume.
 func (r *Runtime) HasVolume(ctx context.Context, handle string) (bool, error) {
+	if r.isArchived(handle) {
+		return true, nil
+	}
 	name := r.persistentName(handle)
 	_, err := r.engine.VolumeInspect(ctx, name)
 	if err != nil && !errdefs.IsNotFound(err) {
@@ -104,6 +107,9 @@ const volumeUsersTimeout = 15 * time.Second
 
 // RemoveVolume removes a persistent volume, and before it containers of pods that are gone: the engine may not have got to them yet.
 func (r *Runtime) RemoveVolume(ctx context.Context, handle string) error {
+	if r.isArchived(handle) {
+		return fmt.Errorf("the volume %s has yet to be restored", handle)
+	}
 	name := r.persistentName(handle)
 	users := r.mine("")
 	users.Add("volume", name)

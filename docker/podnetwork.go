@@ -185,11 +185,15 @@ func (r *Runtime) EnsureNetwork(ctx context.Context) error {
 	if _, err := r.engine.Ping(limited); err != nil {
 		return fmt.Errorf("the engine does not respond: %w", err)
 	}
+	r.reviewPauses(limited)
 	return r.ensureNetwork(ctx)
 }
 
 // ensureNetwork precedes each connection to the agent, which would otherwise be told that no node is running.
 func (r *Runtime) ensureNetwork(ctx context.Context) error {
+	if err := r.restoreVolumes(ctx); err != nil {
+		return err
+	}
 	r.mu.Lock()
 	host := dockerhost.Engine{Client: r.engine}
 	err := host.EnsureNetwork(ctx, r.owner(), r.ranges())

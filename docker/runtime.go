@@ -60,6 +60,7 @@ type Config struct {
 	Clock         Clock  // nil: the cluster's clock is the engine's
 	Logger        *slog.Logger
 	DataDir       string // recorded on the network, for kuberow down
+	Archives      string // the directory in which a restore has left volumes, if any
 
 	Nodes      dockerhost.Nodes // without it, no node is separate or has a kubelet port
 	KnownDisks int              // the number of separate nodes that have had a disk before
@@ -84,6 +85,7 @@ type Runtime struct {
 	addresses podAddresses
 	fleet     fleet
 	logs      nodeLogs
+	pauses    pauses
 	signals   dockerhost.StopSignals
 
 	host  atomic.Pointer[netmodel.Host]
@@ -95,6 +97,8 @@ type Runtime struct {
 	mu sync.Mutex // held while the network or the pause image is created
 
 	opening sync.Mutex // held while a persistent volume is made
+
+	restoring sync.Mutex // held while the archives are unpacked
 
 	offline sync.Once // for the warning that a registry is unavailable
 

@@ -24,8 +24,7 @@ func (r *Runtime) VolumeUsers(ctx context.Context, m kubelet.Mount) ([]types.UID
 		if m.Persistent == "" {
 			return strings.HasPrefix(point.Source+"/", path.Clean(m.HostPath)+"/")
 		}
-		name := r.persistentName(m.Persistent)
-		return point.Name == name || strings.Contains(point.Source, "/"+name+"/") // see mountVolume
+		return r.isIn(point, m.Persistent)
 	}
 	uses := func(c container.Summary) bool {
 		if r.isOnDisk(m.HostPath) {
@@ -41,4 +40,10 @@ func (r *Runtime) VolumeUsers(ctx context.Context, m kubelet.Mount) ([]types.UID
 		}
 	}
 	return users, nil
+}
+
+// isIn reports whether a mount has all or part of a persistent volume.
+func (r *Runtime) isIn(point container.MountPoint, handle string) bool {
+	name := r.persistentName(handle)
+	return point.Name == name || strings.Contains(point.Source, "/"+name+"/") // see mountVolume
 }

@@ -77,7 +77,7 @@ func (k blocking) runProbe(
 	w *worker, pod *corev1.Pod, c specContainer, r *Container, kind probeKind, p *probeState,
 ) time.Time {
 	k.spawn(func() {
-		result := k.tryProbe(k.ctx, w, pod, c, r.ID, p.spec)
+		result := k.unlessPaused(func() probeResult { return k.tryProbe(k.ctx, w, pod, c, r.ID, p.spec) })
 		if k.probed(w, pod, c, probeKey{r.ID, kind}, p, result) && kind != readinessProbe {
 			k.kick(w) // a container that failed must be killed, and a started sidecar lets the next one start
 		}

@@ -6,7 +6,7 @@ import "kuberow/internal/base/gitignore"
 // files there, so "*" would be wrong.
 var privateFiles = []string{
 	"/cluster.db", "/cluster.db-journal", "/cluster.db-shm", "/cluster.db-wal", "/cluster.db.rescued*",
-	"/cluster.db.v*-backup*", "/cluster.lock", "/container-files.json", "/kubeconfig", "/pki/",
+	"/cluster.db.v*-backup*", "/cluster.lock", "/container-files.json", "/kubeconfig", "/pki/", "/restored-volumes/",
 	"/.kuberow-*", // temporary files
 }
 

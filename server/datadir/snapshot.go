@@ -14,6 +14,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/jmoiron/sqlx"
+
 	"kuberow/controllers/kubelet/simulated/etcddata"
 	"kuberow/internal/base/atomicfile"
 	"kuberow/internal/base/dbfile"
@@ -26,6 +28,11 @@ import (
 
 // SaveSnapshot writes a copy of the database of dir, as it is now, to path. A server may be at work. The copy gets its name when it is whole and checked.
 func SaveSnapshot(ctx context.Context, dir, path string) error {
+	return SaveSnapshotWith(ctx, dir, path, func(*sqlx.DB) error { return nil })
+}
+
+// SaveSnapshotWith lets complete add to the copy before it is sealed.
+func SaveSnapshotWith(ctx context.Context, dir, path string, complete func(*sqlx.DB) error) error {
 	if err := dbfile.Vacant(path); err != nil {
 		return fmt.Errorf("save snapshot: %w; choose another name", err)
 	}
@@ -35,6 +42,9 @@ func SaveSnapshot(ctx context.Context, dir, path string) error {
 		}
 		if err := checkSnapshot(ctx, copied); err != nil {
 			return err
+		}
+		if err := withDatabase(copied, complete); err != nil {
+			return fmt.Errorf("save snapshot: %w", err)
 		}
 		return sqlstore.SealSnapshot(copied)
 	})
@@ -137,13 +147,16 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 		if err := errors.Join(raftlog.Restore(ctx, store, o.BumpRevision), store.Close()); err != nil {
 			return err
 		}
-		if err := installViews(ctx, restored); err != nil || o.PKI == "" {
+		if err := installViews(ctx, restored); err != nil {
 			return err
 		}
 		if err := CopyKeys(o.PKI, temporary); err != nil {
 			return fmt.Errorf("restore %s: %w", path, err)
 		}
-		if err := Ignore(o.DataDir); err != nil { // the keys arrive before the database
+		if err := Ignore(o.DataDir); err != nil { // the volumes and keys arrive before the database
+			return err
+		}
+		if err := restoreVolumes(ctx, restored, o.DataDir); err != nil || o.PKI == "" {
 			return err
 		}
 		return atomicfile.Rename(filepath.Join(temporary, "pki"), filepath.Join(o.DataDir, "pki"))

@@ -168,7 +168,8 @@ func (d *dockerNodes) connectLater(ctx context.Context, store *sqlstore.Store, c
 
 func (d *dockerNodes) dockerConfig(clock *clock.Stepped) docker.Config {
 	return docker.Config{
-		Cluster: d.owner.ID, DataDir: d.owner.DataDir, Subnet: d.config.ClusterSubnet, Gateway: d.config.ClusterGateway,
+		Archives: datadir.ArchiveDir(d.config.DataDir),
+		Cluster:  d.owner.ID, DataDir: d.owner.DataDir, Subnet: d.config.ClusterSubnet, Gateway: d.config.ClusterGateway,
 		PodCIDR: d.config.ClusterCIDR, ServiceCIDR: d.config.ServiceClusterIPRange, ClusterDNS: d.config.ServiceIP(10),
 		ClusterDomain: d.config.ClusterDomain, Clock: clock, Logger: d.log,
 		Nodes: d.config.DockerNodes(), KnownDisks: d.config.Stored.Runtime.Nodes.Count,

@@ -22,6 +22,7 @@ const (
 	CommandRelay  = "relay"  // connect standard input and output to the running agent
 	CommandHelper = "helper" // serve one session on standard input and output
 
+	CommandArchive = "archive" // the same, for Pack and Unpack
 	CommandForward = "forward" // after a protocol and ADDRESS:PORT, proxy the same port to that address
 )
 
@@ -35,6 +36,8 @@ type Request struct {
 	Dial    *Dial        `json:",omitempty"`
 	File    *FileRequest `json:",omitempty"`
 	Inbound *Inbound     `json:",omitempty"`
+	Pack    bool         `json:",omitempty"`
+	Unpack  bool         `json:",omitempty"`
 }
 
 // Response is the result of a Request.

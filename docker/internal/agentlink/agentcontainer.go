@@ -12,6 +12,7 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/mount"
 	"github.com/docker/docker/api/types/network"
 	"github.com/docker/docker/api/types/versions"
 	"github.com/docker/docker/pkg/stdcopy"
@@ -213,14 +214,38 @@ func (l *Link) closeOnExit(ctx context.Context, id string, conn io.Closer) {
 
 // StartHelper runs an agent with other mounts or in another network. Closing the session removes it.
 func (l *Link) StartHelper(ctx context.Context, host *container.HostConfig) (*agent.Session, error) {
+	host.AutoRemove = true // in case the server is killed
+	return l.startHelper(ctx, agent.CommandHelper, l.Owner.Labels(dockerhost.RoleHelper), host)
+}
+
+// StartArchiver runs a helper that packs or unpacks a volume.
+func (l *Link) StartArchiver(ctx context.Context, volume string, readOnly bool) (*agent.Session, error) {
+	host := Confined("none", slices.Concat(fileCapabilities, []string{"MKNOD"})...)
+	host.AutoRemove = true
+	host.Mounts = []mount.Mount{{
+		Type: mount.TypeVolume, Source: volume, Target: agent.ArchiveDir, ReadOnly: readOnly,
+		VolumeOptions: &mount.VolumeOptions{NoCopy: true},
+	}}
+	return l.startHelper(ctx, agent.CommandArchive, l.Owner.Labels(dockerhost.RoleHelper), host)
+}
+
+// StartMarker runs a helper that only carries a label. If this process is killed, the helper exits, but is not removed.
+func (l *Link) StartMarker(ctx context.Context, label, value string) (io.Closer, error) {
+	labels := l.Owner.Labels(dockerhost.RoleHelper)
+	labels[label] = value
+	return l.startHelper(ctx, agent.CommandHelper, labels, Confined("none"))
+}
+
+func (l *Link) startHelper(
+	ctx context.Context, command string, labels map[string]string, host *container.HostConfig,
+) (*agent.Session, error) {
 	image, err := l.EnsureImage(ctx)
 	if err != nil {
 		return nil, err
 	}
-	host.AutoRemove = true       // in case the server is killed
 	host.LogConfig.Type = "none" // the output is the session's data
 	created, err := l.Engine.ContainerCreate(ctx, &container.Config{
-		Image: image, Cmd: []string{agent.CommandHelper}, Labels: l.Owner.Labels(dockerhost.RoleHelper),
+		Image: image, Cmd: []string{command}, Labels: labels,
 		OpenStdin: true, StdinOnce: true, AttachStdin: true, AttachStdout: true,
 	}, host, nil, nil, "")
 	if err != nil {

@@ -49,6 +49,10 @@ func Main() {
 		inner, outer := net.Pipe()
 		go newNetwork().serveSession(inner)
 		err = joinStdio(outer)
+	case agent.CommandArchive:
+		inner, outer := net.Pipe()
+		go serveArchives(inner)
+		err = joinStdio(outer)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "kuberow-agent:", err)
@@ -128,6 +132,17 @@ func (n *network) serveSession(conn net.Conn) {
 		}
 		return response, conn, err
 	})
+}
+
+func serveArchives(conn net.Conn) {
+	defer conn.Close()
+	session, err := agent.Accept(conn)
+	if err != nil {
+		return
+	}
+	session.ServeArchives(
+		func(w io.Writer) error { return volume.Pack(agent.ArchiveDir, w) },
+		func(r io.Reader) error { return volume.Unpack(agent.ArchiveDir, r) })
 }
 
 func dial(d agent.Dial) (conn net.Conn, err error) {
