@@ -103,6 +103,9 @@ func syncIngress(s *reconcile.Step, ing *networkingv1.Ingress) {
 		s.Record(corev1.EventTypeNormal, "Sync",
 			"Serving the Ingress; for its URL, run kuberow url ingress/"+ing.Name+" -n "+ing.Namespace)
 	}
+	if refusal := build.Refusal(ing); refusal != "" {
+		s.Record(corev1.EventTypeWarning, "Refused", "Every request gets status 500, because "+refusal)
+	}
 	if ignored := build.IgnoredAnnotations(ing); ignored != "" {
 		s.Record(corev1.EventTypeWarning, "Unsupported", "Ignoring annotations of other Ingress controllers: "+ignored)
 	}

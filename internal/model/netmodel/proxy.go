@@ -19,6 +19,7 @@ type Target struct {
 	// Backend has no address: the proxy connects to endpoints directly. If there are none, it responds with 503.
 	Backend Frontend
 	Problem string       `json:",omitempty"` // why the backend is invalid, such as a missing Service
+	Refused bool         `json:",omitempty"` // Problem is an access rule that the proxy cannot enforce
 	Filters []HTTPFilter `json:",omitempty"` // those of the rule, then those of the backend
 }
 
@@ -30,7 +31,7 @@ func (t *Target) Redirects() bool {
 // Failure returns the status and the reason with which requests fail, or 0.
 func (t *Target) Failure(e Entry) (status int, reason string) {
 	switch {
-	case t.Problem != "" && e.Gateway.IsValid():
+	case t.Refused, t.Problem != "" && e.Gateway.IsValid():
 		return 500, t.Problem
 	case t.Problem != "":
 		return 503, t.Problem

@@ -141,6 +141,9 @@ func forIngress(a *admission.Attributes, ing *networkingv1.Ingress, enabled Feat
 		}
 		return nil
 	}
+	if refusal := build.Refusal(ing); refusal != "" {
+		texts = append(texts, "every request gets status 500, because "+refusal)
+	}
 	if ignored := build.IgnoredAnnotations(ing); ignored != "" {
 		texts = append(texts, "the built-in Ingress controller ignores these annotations: "+ignored)
 	}

@@ -35,6 +35,10 @@ func (c connection) describe() problem {
 	case c.Key == c.ServiceKey:
 		p.Cause = fmt.Sprintf("Its selector likely matches too many pods. Connections to pod/%s are refused: %s.",
 			c.result.Server.Name, strings.TrimPrefix(c.result.Cause, "wrong targetPort: "))
+	case c.result.Fault == trace.AccessFault:
+		p.Cause = "Every request gets status 500, because " + c.result.Cause + "."
+		p.Certain = true
+		p.facts.identity = c.Key // whichever Service it names
 	case c.Address == "":
 		p.Cause = fmt.Sprintf("The proxy likely cannot reach %s. Its connections fail: %s.", service, c.result.Cause)
 	default:
@@ -47,6 +51,8 @@ func (c connection) describe() problem {
 		p.Rule = "wide-selector"
 	case fault == trace.LoopbackFault:
 		p.Rule = "loopback"
+	case fault == trace.AccessFault:
+		p.Rule = "access-rule"
 	case fault == trace.PortFault:
 		p.Rule = "target-port"
 	case fault == trace.DNSBlocked:
@@ -67,6 +73,11 @@ func (r *reader) problemOf(ctx context.Context, c connection) (problem, error) {
 	if c.result.Fault == trace.LoopbackFault { // no field says which address a program chooses
 		p := c.describe()
 		p.Suspects = encodeSuspects(nil)
+		return p, nil
+	}
+	if c.result.Fault == trace.AccessFault {
+		p := c.describe()
+		p.Suspects = encodeSuspects([]suspect{{c.Key, "$.metadata.annotations"}})
 		return p, nil
 	}
 	var suspects []suspect

@@ -117,7 +117,9 @@ func (t *tracer) enterProxy(entry netmodel.Entry, to netip.AddrPort) {
 			subject = fmt.Sprintf("%.3g%% of %s", 100*float64(target.Weight)/float64(total), asked)
 		}
 		d := route.Filter(&target, request)
-		if target.Problem != "" {
+		if target.Refused {
+			t.refuse(route.Owner, subject, &target)
+		} else if target.Problem != "" {
 			status, reason := target.Failure(entry)
 			t.add(step, Failed, objects, "%s has an invalid backend: %d", subject, status)
 			t.blame("%s", reason)
@@ -132,4 +134,12 @@ func (t *tracer) enterProxy(entry netmodel.Entry, to netip.AddrPort) {
 			return
 		}
 	}
+}
+
+// refuse ends a trace at an Ingress whose access rules the proxy cannot enforce.
+func (t *tracer) refuse(ingress netmodel.Ref, subject string, target *netmodel.Target) {
+	status, reason := target.Failure(netmodel.Entry{})
+	t.add(stepRoute, Failed, t.cite(ingressKind, ingress), "%s is refused: %d", subject, status)
+	t.result.Fault = AccessFault
+	t.blame("%s", reason)
 }

@@ -26,6 +26,7 @@ const (
 	PortFault           // no endpoint listens on the port
 	SelectorFault       // only some endpoints do
 	LoopbackFault       // an endpoint listens only on a loopback address
+	AccessFault         // an Ingress has an access rule that the proxy cannot enforce
 )
 
 var usualFaults = map[string]Fault{
@@ -93,6 +94,9 @@ func (s *Snapshot) TraceProxy(kind string, owner, service netmodel.Ref) Result {
 	t := &tracer{Snapshot: s, Request: Request{Namespace: owner.Namespace, Protocol: netmodel.TCP}}
 	t.from = s.model.Peer(s.model.Addresses.Ingress)
 	for _, target := range targets {
+		if target.Refused && t.result.OK() {
+			t.refuse(owner, "every request", &target)
+		}
 		if target.Problem == "" && target.Backend.Service == service && t.result.OK() {
 			t.enterService(&target.Backend, "")
 		}

@@ -82,6 +82,10 @@ func (b *builder) addRoute(ing *networkingv1.Ingress, route netmodel.Route, back
 		service := netmodel.Ref{Namespace: ing.Namespace, Name: backend.Service.Name}
 		target.Backend, target.Problem = b.backendOf(service, backend.Service.Port)
 	}
+	if refusal := Refusal(ing); refusal != "" {
+		target.Problem = refusal
+		target.Refused = true
+	}
 	route.Owner = Ref(ing)
 	route.Targets = []netmodel.Target{target}
 	b.model.Routes = append(b.model.Routes, route)

@@ -33,7 +33,7 @@ func IgnoredAnnotations(ing *networkingv1.Ingress) string {
 	applied := nginxPatterns(ing) != nil
 	return strings.Join(slices.DeleteFunc(slices.Sorted(maps.Keys(ing.Annotations)), func(key string) bool {
 		hasEffect := key == "kubernetes.io/ingress.class" || applied && (key == rewriteTarget || key == useRegex)
-		return hasEffect || !controllerKey.MatchString(key)
+		return hasEffect || !controllerKey.MatchString(key) || restrictsAccess(key, ing.Annotations[key])
 	}), ", ")
 }
 
