@@ -28,6 +28,7 @@ type command struct {
 	status  int
 	failure int // the status after an error
 	inBash  bool
+	inDash  bool
 }
 
 // quit is the panic that ends a command early. A builtin cannot use Process.Exit, which would end the shell.
@@ -39,6 +40,11 @@ func Run(p *kernel.Process, args []string) int { return runNamed(p, args[0], arg
 // RunInBash is Run for a builtin of Bash, which knows more escapes than BusyBox.
 func RunInBash(p *kernel.Process, args []string) int {
 	return execute(&command{Process: p, name: args[0], args: args[1:], inBash: true})
+}
+
+// RunInDash is Run for a builtin of dash, whose echo always decodes escapes.
+func RunInDash(p *kernel.Process, args []string) int {
+	return execute(&command{Process: p, name: args[0], args: args[1:], inDash: true})
 }
 
 func runNamed(p *kernel.Process, name string, args []string) int {

@@ -3,12 +3,17 @@ package coreutils
 import (
 	"strconv"
 	"strings"
+
+	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
 // Each program has its own backslash escapes, and BusyBox, GNU and Bash disagree about many of them.
 
 // isGNU reports whether the real image has GNU's programs, as Debian does, and not those of BusyBox.
-func (c *command) isGNU() bool { return c.FS().Access("/usr/bin/apt-get", 0) == nil }
+func (c *command) isGNU() bool { return IsDebian(c.Process) }
+
+// IsDebian reports whether the real image is based on Debian, whose sh is dash.
+func IsDebian(p *kernel.Process) bool { return p.FS().Access("/usr/bin/apt-get", 0) == nil }
 
 // controlCharacters are the escapes of one letter. Most programs know only some of them.
 var controlCharacters = map[byte]byte{
@@ -40,7 +45,7 @@ const (
 
 // unescape replaces the escapes of echo and printf, up to \c.
 func (c *command) unescape(text string, context escapeContext) (result string, stopped bool) {
-	canStop := !c.inBash || context != inFormat
+	canStop := !c.inBash && !c.inDash || context != inFormat
 	var out strings.Builder
 	for {
 		before, after, found := strings.Cut(text, `\`)
@@ -49,19 +54,22 @@ func (c *command) unescape(text string, context escapeContext) (result string, s
 			return out.String(), found
 		}
 		var decoded string
-		if c.inBash {
+		switch {
+		case c.inBash:
 			decoded, text = bashEscape(after, context)
-		} else {
+		case c.inDash:
+			decoded, text = dashEscape(after, context)
+		default:
 			decoded, text = c.printEscape(after, context)
 		}
 		out.WriteString(decoded)
 	}
 }
 
-// printEscape decodes what follows a backslash in echo and printf outside Bash.
+// printEscape decodes what follows a backslash in echo and printf outside Bash and dash.
 func (c *command) printEscape(text string, context escapeContext) (decoded, rest string) {
-	if context != inEcho && startsWithAny(text, `"uU`) && c.isGNU() { // dash and GNU printf disagree
-		c.unsupported(`with \` + text[:1] + " outside bash")
+	if context != inEcho && startsWithAny(text, `"uU`) && c.isGNU() {
+		c.unsupported(`with \` + text[:1] + " outside a shell")
 	}
 	if context != inFormat && strings.HasPrefix(text, "0") && startsWithAny(text[1:], "01234567") {
 		text = text[1:]
@@ -84,6 +92,19 @@ func busyBoxEscape(text string) (b byte, rest string) {
 		return '\\', text
 	}
 	return byte(value), rest
+}
+
+// dashEscape decodes what follows a backslash in dash's builtins, which have no hexadecimal escapes.
+func dashEscape(text string, context escapeContext) (decoded, rest string) {
+	if startsWithAny(text, `abefnrtv\`) {
+		return string(controlCharacters[text[0]]), text[1:]
+	}
+	hasPrefix := context != inFormat && startsWithAny(text, "0")
+	value, rest, found := cutNumber(text, 8, choose(hasPrefix, 4, 3))
+	if !found {
+		return `\`, text
+	}
+	return string([]byte{byte(value)}), rest
 }
 
 // bashEscape decodes what follows a backslash in Bash's builtins.

@@ -12,14 +12,21 @@ const maxWidth = 1 << 16
 
 func echo(c *command) {
 	flags := ""
-	for len(c.args) > 0 && len(c.args[0]) > 1 && c.args[0][0] == '-' && strings.Trim(c.args[0][1:], "neE") == "" {
+	if c.inDash { // its only flag is one -n
+		flags = "e"
+		if len(c.args) > 0 && c.args[0] == "-n" {
+			flags += c.shift()
+		}
+	}
+	isFlag := func(arg string) bool { return len(arg) > 1 && arg[0] == '-' && strings.Trim(arg[1:], "neE") == "" }
+	for !c.inDash && len(c.args) > 0 && isFlag(c.args[0]) {
 		c.Work(len(flags))
 		flags += c.shift()
 	}
 	text := strings.Join(c.args, " ")
 	stopped := false
 	escapes := flags
-	if c.inBash { // -E cancels an earlier -e
+	if strings.Contains(flags, "E") && (c.inBash || c.isGNU()) { // -E cancels an earlier -e
 		escapes = flags[strings.LastIndex(flags, "E")+1:]
 	}
 	if strings.Contains(escapes, "e") {

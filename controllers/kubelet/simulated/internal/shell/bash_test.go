@@ -117,3 +117,12 @@ func TestInvalidSedScriptIsAnOrdinaryError(t *testing.T) {
 		}
 	}
 }
+
+func TestShIsDashOnDebian(t *testing.T) {
+	const script = `IFS=:; v=a::b; set -- $v; echo "$#\n"`
+	for setup, want := range map[string]string{"": "3\\n\n", asDebian: "3\n\n"} {
+		if b := newBox(t).run(t, setup+"sh -c "+quote(script)); b.stdout.String() != want {
+			t.Errorf("after %q: got %q, want %q", setup, &b.stdout, want)
+		}
+	}
+}

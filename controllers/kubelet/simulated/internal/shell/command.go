@@ -236,5 +236,8 @@ func (s *shell) utility(args []string) int {
 	if s.bash {
 		return coreutils.RunInBash(s.p, args)
 	}
+	if s.dash {
+		return coreutils.RunInDash(s.p, args)
+	}
 	return coreutils.Run(s.p, args)
 }

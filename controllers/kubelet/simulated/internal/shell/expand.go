@@ -85,10 +85,15 @@ func (s *shell) fields(words ...*syntax.Word) []string {
 		s.chargeBraces(*word)
 		s.globs.addWords(word.Parts)
 	}
+	isSpecial := func(word *syntax.Word) bool { return hasBracketGlob(word) || s.needsOwnSplit(word) }
 	for len(words) > 0 {
-		n := slices.IndexFunc(words, hasBracketGlob)
+		n := slices.IndexFunc(words, isSpecial)
 		if n == 0 {
-			fields = append(fields, s.bracketGlob(words[0])...)
+			if hasBracketGlob(words[0]) {
+				fields = append(fields, s.bracketGlob(words[0])...)
+			} else {
+				fields = append(fields, s.splitWord(*words[0])...)
+			}
 			words = words[1:]
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,7 +41,14 @@ var fragments = map[string][]string{
 	"counts":   {"", "-l", "-c", "-lw", "-l -l"},
 	"trim":     strings.Fields(`# ## % %% / //`),
 	"insert":   {"a ", `a\`, "a\\\n", `i \`, "i", `c\`},
-	"subject":  {`'["a-b"] d1.*\t'`, `'a\b]^!,_/#%}'`, "'ab\tc wdt+a|b(a)$'", "a", "-", "]", "b", `'\'`, "1", "."},
+	"ifs":      {":", ": ", " :", ":,", " ", "", "1"},
+	"fields":   {"a", "b", ":", ":", "::", " ", " : ", ",", "*"},
+	"piece": {
+		"$v", "$v", `"$v"`, "x:", `""`, `$(echo "$v")`, "$((212))", `"$@"`, "${u:-$v}", "${u:-a:b c}", `${u:-"$v"}`,
+		`${v:+"a b" c}`, `${v:-'a b'}`, `${1+"$@"}`, `${u-a\ b}`, "${v#a}",
+	},
+	"flag":    {"", "-n ", "-e ", "-E ", "-ne ", "-- "},
+	"subject": {`'["a-b"] d1.*\t'`, `'a\b]^!,_/#%}'`, "'ab\tc wdt+a|b(a)$'", "a", "-", "]", "b", `'\'`, "1", "."},
 }
 
 var placeholder = regexp.MustCompile(`<[a-z]+\+?>`)
@@ -94,6 +102,16 @@ var commonTemplates = []string{
 	`echo <subject> | grep -Eo -e '<regexp>'`,
 	`echo <subject>Aqex | tr -d '<escape+>'`,
 	`echo abc | tr abc '<escape+>'`,
+}
+
+// shellTemplates depend on the shell, and on no other program.
+var shellTemplates = []string{
+	`touch f; v='<fields+>'; set -- p 'q r'; IFS='<ifs>'; printf '<%s>' . <piece>`,
+	`v='<fields+>a'; set -- p 'q r'; IFS='<ifs>'; printf '<%s>' . <piece+>`,
+	`v='<fields+><fields+>'; IFS='<ifs>'; for word in $v; do echo "<$word>"; done; set -- $v; echo $#`,
+	`set -- 'a<fields+>b' 'c<fields>d'; IFS='<ifs>'; printf '<%s>' $@ x$*`,
+	`echo <flag+>'<escape+>' '<escape>'`,
+	`printf '.<escape+>'; printf %b. '<escape+>'`,
 }
 
 var bashTemplates = []string{
@@ -159,7 +177,14 @@ func compareGenerated(t *testing.T, shell []string, setup string, templates []st
 }
 
 func TestGeneratedScriptsAgreeWithBashAndGNU(t *testing.T) {
-	compareGenerated(t, []string{"bash"}, asDebian, append(commonTemplates, bashTemplates...))
+	compareGenerated(t, []string{"bash"}, asDebian, slices.Concat(commonTemplates, bashTemplates, shellTemplates))
+}
+
+func TestGeneratedScriptsAgreeWithDash(t *testing.T) {
+	if _, err := exec.LookPath("dash"); err != nil {
+		t.Skip("dash is not installed")
+	}
+	compareGenerated(t, []string{"dash"}, asDebian, shellTemplates)
 }
 
 // The shell of busybox-static prefers its own programs to those in PATH.
@@ -167,7 +192,7 @@ func TestGeneratedScriptsAgreeWithBusyBox(t *testing.T) {
 	if _, err := exec.LookPath("busybox"); err != nil {
 		t.Skip("busybox is not installed")
 	}
-	compareGenerated(t, []string{"busybox", "sh"}, "", commonTemplates)
+	compareGenerated(t, []string{"busybox", "sh"}, "", slices.Concat(commonTemplates, shellTemplates))
 }
 
 func TestStatusesAgreeWithBashAndGNU(t *testing.T) {

@@ -20,7 +20,7 @@ var testImage = func() *vfs.Volume {
 		vfs.Entry{Path: "/etc/group", Mode: 0o644, Data: []byte("root:x:0:\n")},
 		vfs.Entry{Path: "/etc/hosts", Mode: 0o644, Data: []byte("10.0.0.7\tbox.web.local\tbox\n")},
 	)
-	for _, name := range append(coreutils.Applets(), "bash") {
+	for _, name := range append(coreutils.Applets(), "bash", "dash") {
 		image.Put(kernel.Binary("/bin/" + name))
 	}
 	return image

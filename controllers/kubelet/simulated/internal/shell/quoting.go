@@ -126,17 +126,20 @@ func hasBracketGlob(word *syntax.Word) bool {
 }
 
 // bracketGlob returns the files that such a word matches, or else its text.
-func (s *shell) bracketGlob(word *syntax.Word) (names []string) {
-	glob := s.pattern(word)
+func (s *shell) bracketGlob(word *syntax.Word) []string {
+	if names := s.matchingFiles(s.pattern(word)); names != nil {
+		return names
+	}
+	return []string{s.literal(word)}
+}
+
+func (s *shell) matchingFiles(glob string) (names []string) {
 	if !s.has(noGlob) && pattern.HasMeta(glob, 0) {
 		env := expand.ListEnviron("IFS=", "PWD="+s.p.Dir, "glob="+glob)
 		config := &expand.Config{Env: env, ReadDir2: s.globDir, NullGlob: true}
 		for name, err := range expand.FieldsSeq(config, &syntax.Word{Parts: []syntax.WordPart{marker("glob")}}) {
 			names = append(names, s.result(name, err))
 		}
-	}
-	if names == nil {
-		return []string{s.literal(word)}
 	}
 	return names
 }

@@ -14,6 +14,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"kuberow/controllers/kubelet/simulated/internal/coreutils"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
@@ -64,6 +65,7 @@ type inherited struct {
 	lastJob   int // $!
 	status    int // $?
 	bash      bool
+	dash      bool
 	options   option
 	vars      map[string]variable
 	varUsers  *int                // the shells that share vars; store copies it if there are several
@@ -114,6 +116,7 @@ type replacement struct {
 
 func run(p *kernel.Process) int {
 	s := &shell{p: p, inherited: inherited{name: p.Args[0], pid: p.PID, bash: p.Name() == "bash"}}
+	s.dash = p.Name() == "dash" || p.Name() == "sh" && coreutils.IsDebian(p)
 	s.started = p.Now()
 	return s.main(func() {
 		s.importEnvironment()
