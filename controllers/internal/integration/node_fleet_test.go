@@ -111,3 +111,37 @@ func TestAbilityConditionsFollowTheEngine(t *testing.T) {
 		}
 	}
 }
+
+func TestCordonRecordsTheKubeletsEvents(t *testing.T) {
+	fleet := nodes.Fleet{Names: []string{"node-1"}}
+	c := nodes.NodeFleet(fleet)
+	v := controllertest.NewView(t)
+	step := func() (events string) {
+		out := c.Step(v, []reconcile.Key{{Name: "node-1"}})
+		v.Apply(out, len(out.Writes))
+		for _, w := range out.Writes {
+			if w.Event != nil {
+				events += w.Event.Message
+			}
+		}
+		return events
+	}
+	step()
+	for _, change := range []struct {
+		cordoned, restart bool
+		want              string
+	}{
+		{cordoned: true, want: "Node node-1 status is now: NodeNotSchedulable"},
+		{cordoned: true},
+		{cordoned: true, restart: true},
+		{cordoned: false, want: "Node node-1 status is now: NodeSchedulable"},
+	} {
+		if change.restart {
+			c = nodes.NodeFleet(fleet)
+		}
+		v.Get(reconcile.Nodes, "", "node-1").(*corev1.Node).Spec.Unschedulable = change.cordoned
+		if got := step(); got != change.want {
+			t.Errorf("%+v: got %q", change, got)
+		}
+	}
+}

@@ -81,6 +81,7 @@ func (f Fleet) leaseSeconds() int32 { return int32(leaseSeconds * f.heartbeatFac
 // NodeFleet is the controller of a fleet.
 func NodeFleet(f Fleet) reconcile.Controller {
 	mine, seen, starts := map[string]bool{}, map[string]bool{}, map[string]int{}
+	cordoned := cordons{}
 	ticks := 0
 	for _, name := range f.Names {
 		mine[name] = true
@@ -132,6 +133,7 @@ func NodeFleet(f Fleet) reconcile.Controller {
 				if node != nil && node.Annotations[simulate.NodeFailure] == simulate.Silent {
 					continue
 				}
+				cordoned.record(name, node, &out)
 				if renew || due[name] {
 					f.keepNode(v, reconcile.Key{Name: name}, &out)
 				}
