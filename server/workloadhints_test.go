@@ -166,6 +166,9 @@ func TestAWorkloadHintSaysOnlyWhatApplies(t *testing.T) {
 			want: "to exist and listen on its ports."},
 		"init": {spec: "initContainers: [{name: i, image: shop}], containers: [{name: c, image: nginx}]",
 			want: "to exist and exit with 0."},
+		"init-first": {
+			spec: "initContainers: [{name: i, image: debian, command: [perl]}], containers: [{name: c, image: shop}]",
+			want: "the program perl in debian"},
 		"job": {job: true, spec: "containers: [{name: c, image: debian, command: [perl]}]",
 			want: "the program perl in debian; it is assumed to exit with 0."},
 		"long": {spec: "containers: [{name: c, image: debian, command: [apt-get, purge, a, b, c, d, e, f, g, h]}]",
@@ -285,6 +288,25 @@ spec: {selector: {matchLabels: {a: a}}, template: {metadata: {labels: {a: a}}, s
 			if strings.Contains(got, "Multi-Attach") != (replicas == 2) {
 				t.Errorf("%s to %d: got %q", path, replicas, got)
 			}
+		}
+	}
+}
+
+// The reference is the scheduler.
+func TestOnlyAScheduledPodIsSaidToFit(t *testing.T) {
+	const large = "image: nginx, resources: {requests: {memory: 200Gi%s}}"
+	api := startForHints(t, true)
+	for name, container := range map[string]string{
+		"fits":   fmt.Sprintf(large, ""),
+		"cpu":    fmt.Sprintf(large, ", cpu: 500"),
+		"device": "image: nginx, resources: {limits: {memory: 200Gi, example.com/gpu: 1}}",
+		"sum":    fmt.Sprintf(large+"}, {name: d, "+large, "", ""),
+	} {
+		hint := api.hintsFor(name, api.podRequest(name, container))
+		pod, err := api.Get().AbsPath(defaultNamespace + "pods/" + name).DoRaw(t.Context())
+		must(t, err)
+		if strings.Contains(string(pod), `"nodeName"`) != strings.Contains(hint, "fits") {
+			t.Errorf("%s: got the hint %q for %s", name, hint, pod)
 		}
 	}
 }

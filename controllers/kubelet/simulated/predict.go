@@ -21,16 +21,16 @@ type Assumption struct {
 	Partial bool
 }
 
-// Predict returns the containers of a pod whose programs will not run. It changes nothing. With [Config.KeepReady],
-// the user has asked for assumed results, so it returns none. It leaves out a container whose result may depend on
-// the rest of the cluster.
+// Predict returns the containers of a pod whose programs will not run, in the order of their starts. It changes
+// nothing. With [Config.KeepReady], the user has asked for assumed results, so it returns none. It leaves out a
+// container whose result may depend on the rest of the cluster.
 func (r *Runtime) Predict(ctx context.Context, namespace string, spec *corev1.PodSpec) ([]Assumption, error) {
 	if r.config.KeepReady {
 		return nil, nil
 	}
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "trial", UID: "trial"}, Spec: *spec}
 	var all []Assumption
-	for _, c := range slices.Concat(spec.Containers, spec.InitContainers) {
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 		missing, err := r.missing(ctx, pod, c.Image)
 		if err != nil {
 			return nil, err

@@ -2,6 +2,7 @@ package hints
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -14,6 +15,7 @@ import (
 
 	"kuberow/api/admission"
 	"kuberow/controllers"
+	"kuberow/internal/model/podspec"
 )
 
 // Nodes warns where a tutorial shows a failure that virtual nodes do not have, because they are large and share their
@@ -57,13 +59,33 @@ func largeRequest(a *admission.Attributes, object runtime.Object, remedy string)
 			if request.Cmp(laptop[name]) <= 0 {
 				continue
 			}
-			if offered := firstNode(a).Status.Allocatable[name]; request.Cmp(offered) <= 0 {
+			if allocatable := firstNode(a).Status.Allocatable; fits(spec, allocatable) {
+				offered := allocatable[name]
 				return fmt.Sprintf("a request for %s=%s fits, because a node offers %s; to see it stay Pending, %s",
 					name, &request, &offered, remedy)
 			}
 		}
 	}
 	return ""
+}
+
+// fits reports whether an empty node has room for all that a pod requests.
+func fits(spec *corev1.PodSpec, allocatable corev1.ResourceList) bool {
+	pod := &corev1.Pod{Spec: *spec.DeepCopy()}
+	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
+		for i := range list { // a template's requests do not default to its limits yet
+			requests := corev1.ResourceList{}
+			maps.Copy(requests, list[i].Resources.Limits)
+			maps.Copy(requests, list[i].Resources.Requests)
+			list[i].Resources.Requests = requests
+		}
+	}
+	for name, request := range podspec.Requests(pod, podspec.ResourceOptions{}) {
+		if request.Cmp(allocatable[name]) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 func sharedClaim(a *admission.Attributes, object runtime.Object) string {
