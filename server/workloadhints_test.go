@@ -170,7 +170,7 @@ func TestAWorkloadHintSaysOnlyWhatApplies(t *testing.T) {
 			spec: "initContainers: [{name: i, image: debian, command: [perl]}], containers: [{name: c, image: shop}]",
 			want: "the program perl in debian"},
 		"job": {job: true, spec: "containers: [{name: c, image: debian, command: [perl]}]",
-			want: "the program perl in debian; it is assumed to exit with 0."},
+			want: "the program perl in debian; the pod will wait as NotSimulated."},
 		"long": {spec: "containers: [{name: c, image: debian, command: [apt-get, purge, a, b, c, d, e, f, g, h]}]",
 			want: "run apt-get purge a b c d e f g h in debian. To run it"},
 	} {

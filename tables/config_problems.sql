@@ -53,6 +53,15 @@ WHERE reason IN ('CreateContainerConfigError', 'CreateContainerError')
   AND printf('%s', message) NOT GLOB '[cs]* "*" not found' AND printf('%s', message) NOT GLOB 'couldn''t find key *'
 
 UNION ALL
+-- The simulator cannot run a container of a Job or a test, and does not assume its result.
+SELECT 'not-simulated' AS rule, key, reason AS symptom,
+  printf('%s cannot finish. %s.', title, message) AS cause,
+  json_set('{"inputs":1}', {{identity 'container', container, 'error', message}}) AS suspects,
+  'kubectl describe pod ' || pod AS command
+FROM unhealthy_containers
+WHERE reason = 'NotSimulated'
+
+UNION ALL
 -- A volume's ConfigMap or Secret is missing, or lacks the key of one of the volume's items.
 SELECT 'volume-source' AS rule, p.key, 'ContainerCreating' AS symptom,
   iif(o.value IS NULL,

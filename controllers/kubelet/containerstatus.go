@@ -101,6 +101,10 @@ func attemptStatus(
 func state(c *Container) corev1.ContainerState {
 	switch c.State {
 	case StateRunning:
+		if c.NotSimulated != "" {
+			waiting := &corev1.ContainerStateWaiting{Reason: ReasonNotSimulated, Message: c.NotSimulated}
+			return corev1.ContainerState{Waiting: waiting}
+		}
 		return corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: stamp(c.Started)}}
 	case StateExited:
 		t := &corev1.ContainerStateTerminated{

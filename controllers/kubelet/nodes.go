@@ -86,7 +86,7 @@ func loggedContainer(pod string, s *corev1.PodStatus, name string, previous bool
 		return "", fmt.Errorf("previous terminated container %q in pod %q not found", name, pod)
 	case previous:
 		return last, nil
-	case st.State.Running != nil:
+	case st.State.Running != nil, st.State.Waiting != nil && st.State.Waiting.Reason == ReasonNotSimulated:
 		return st.ContainerID, nil
 	case st.State.Terminated != nil && st.State.Terminated.ContainerID != "":
 		return st.State.Terminated.ContainerID, nil

@@ -87,6 +87,9 @@ const (
 	StateExited  State = "exited"
 )
 
+// ReasonNotSimulated is the reason with which a container waits if Container.NotSimulated is set.
+const ReasonNotSimulated = "NotSimulated"
+
 // Container is one attempt of a container of a pod.
 type Container struct {
 	ID       string // with the runtime's prefix: docker://...
@@ -102,6 +105,9 @@ type Container struct {
 	Reason   string // OOMKilled, Completed, Error
 	Message  string // the termination message
 	SpecHash string
+
+	// NotSimulated is why a simulated container in StateRunning has no result. Its status shows it as waiting.
+	NotSimulated string
 
 	User       *corev1.LinuxContainerUser // nil when not known
 	StopSignal string                     // SIGTERM; "" when not known

@@ -155,6 +155,7 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		Etcd:      &etcddata.Data{Store: t.Store, Log: t.Raft, Now: t.Clock.Now},
 		Stopped:   s.stopped,
 
+		AssumeJobs:     s.config.AssumeJobs,
 		SkippedTest:    s.config.SkippedTest,
 		AssumeDownload: s.config.AssumeDownload,
 		Images:         s.config.Images,

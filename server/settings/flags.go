@@ -94,6 +94,8 @@ type Flags struct {
 	// short-lived cluster whose file no other program reads.
 	LazyViews bool
 
+	// AssumeJobs lets simulated Jobs succeed even if their programs cannot run. A grader marks such results instead.
+	AssumeJobs bool
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
 	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.

@@ -62,7 +62,7 @@ func (a *action) start() {
 		a.finish(kernel.ErrNotRunning, false)
 	case c.suspended:
 		a.result = &simapi.Result{Err: errSuspended} // finish would assume success in an unknown image
-	case c.replaced && a.Probe && (c.pinned || len(a.Command) > 0):
+	case c.replaced && a.Probe && (c.pinned || c.NotSimulated != "" || len(a.Command) > 0):
 		a.finish(nil, true)
 	case a.Probe && c.now().Before(c.skipsTo) && !c.pod.runtime.reports.jumpEnd.IsZero():
 		c.pod.runtime.kernel.After(jumpLanding, a.start) // a suspended script must not fail its probes

@@ -117,6 +117,7 @@ func (r *Runtime) Update(spec *corev1.Pod) {
 	r.withPod(spec.UID, func(p *pod) {
 		p.spec = spec
 		for c := range p.running {
+			c.acceptResult()
 			if c.processes != nil {
 				c.processes.MemoryLimit = c.spec().Resources.Limits.Memory().Value()
 			}

@@ -13,6 +13,7 @@ import (
 	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
+	"kuberow/controllers/kubelet/simulated/internal/machine"
 	"kuberow/controllers/kubelet/simulated/internal/servers"
 	"kuberow/internal/model/addons"
 	"kuberow/internal/model/imagemodel"
@@ -52,6 +53,10 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		c.pin(c.Started)
 	}
 	c.create(config)
+	if c.NotSimulated != "" { // it was restored, and still waits
+		c.standIn()
+		return nil
+	}
 	if err := c.processes.FS.MountError; err != nil && !r.config.KeepReady && !r.reports.resuming {
 		return c.startFailed(err)
 	}
@@ -79,7 +84,10 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		command.Args = []string{"server"}
 		command.Program = servers.Described(c.image.Description)
 	}
-	if strings.HasPrefix(c.entrypointArgument(), "-") { // a flag cannot be a program
+	// A flag cannot be a program. A word such as sync or test may be a subcommand, so it gives no verdict.
+	argument := c.entrypointArgument()
+	mayBeSubcommand := argument != "" && !isShell(argument)
+	if strings.HasPrefix(argument, "-") || mayBeSubcommand && c.needsVerdict() {
 		command.Program = func(p *kernel.Process) int { return p.NotSimulated("the image %s", c.Image) }
 	}
 	if spec := config.Container; spec.Stdin || spec.TTY {
@@ -219,6 +227,10 @@ func (c *container) mayNeedImageFiles(output []byte) bool {
 func (c *container) fallBack(what string) {
 	c.assumed = what
 	c.guessedWork(what)
+	if c.needsVerdict() {
+		c.awaitResult(what)
+		return
+	}
 	if c.isTest() && !c.pinned {
 		c.skipTest(what)
 	}
@@ -267,6 +279,9 @@ func (c *container) standIn() {
 	command := c.loggedCommand([]string{"simulated"})
 	command.Program = c.placeholder()
 	command.OnExit = func(e kernel.Exit) { c.exit(c.now(), e.Code, e.Reason) }
+	if c.NotSimulated != "" { // a placeholder would exit with 0 on a signal
+		command.Program = machine.Idle
+	}
 	if _, err := c.processes.Start(command); err != nil {
 		c.Message = err.Error()
 		c.exit(c.now(), 128, "StartError")
@@ -283,11 +298,15 @@ func (c *container) notSimulated(what, outcome string) {
 	}
 }
 
-func (c *container) warnNotSimulated(what, outcome string) {
+func notSimulatedMessage(what, outcome string) string {
 	if rest, ok := strings.CutPrefix(what, "the "); ok {
 		what = "The " + rest
 	}
-	message := what + " is not simulated: " + outcome
+	return what + " is not simulated: " + outcome
+}
+
+func (c *container) warnNotSimulated(what, outcome string) {
+	message := notSimulatedMessage(what, outcome)
 	if len(c.reported) < maxReported && !slices.Contains(c.reported, message) {
 		c.reported = append(c.reported, message)
 		c.event(corev1.EventTypeWarning, "NotSimulated", message)

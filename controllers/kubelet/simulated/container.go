@@ -84,12 +84,12 @@ func (c *container) spec() *corev1.Container {
 
 // StartContainer starts a container and runs its command until it waits or exits.
 func (r *Runtime) StartContainer(ctx context.Context, config kubelet.ContainerConfig) (id string, err error) {
-	isTest, err := r.isTestPod(ctx, config.Pod)
+	role, err := r.roleOf(ctx, config.Pod)
 	if err != nil {
 		return "", err
 	}
 	start := func(p *pod) {
-		p.isTest = isTest
+		p.role = role
 		id, err = p.startContainer(config)
 	}
 	if !r.withPod(config.Pod.UID, start) {
@@ -138,7 +138,7 @@ func containerID(uid types.UID, name string, attempt int) string {
 // Other commands need no grace period.
 func (r *Runtime) Signal(id string) (stopping bool) {
 	r.withContainer(id, func(c *container) {
-		if c.processes == nil || c.suspended {
+		if c.processes == nil || c.suspended || c.NotSimulated != "" {
 			return
 		}
 		if main, signal := c.processes.Main(), c.stopSignal(); !c.signaled && main.Handles(signal) {
@@ -180,7 +180,7 @@ func (c *container) stopIsFailure() bool {
 	routine := sidecar || pod.DeletionTimestamp != nil && pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
 	once, _ := c.runsOnce()
 	switch {
-	case c.suspended:
+	case c.suspended || c.NotSimulated != "":
 		return true
 	case routine || c.pod.runtime.config.Inert:
 		return false
@@ -194,6 +194,7 @@ func (c *container) exit(at time.Time, code int, reason string) {
 		return
 	}
 	c.State = kubelet.StateExited
+	c.NotSimulated = ""
 	c.Finished = at
 	c.ExitCode = int32(code)
 	c.Reason = cmp.Or(reason, "Error")

@@ -55,7 +55,7 @@ func (r *Runtime) restore(spec *corev1.Pod) *pod {
 	p := &pod{runtime: r, spec: spec, ready: st.Phase != corev1.PodSucceeded && st.Phase != corev1.PodFailed}
 	for _, c := range slices.Concat(st.InitContainerStatuses, st.ContainerStatuses, st.EphemeralContainerStatuses) {
 		previous := int(c.RestartCount) - 1
-		if c.State.Waiting != nil { // the count is still that of the last attempt
+		if c.State.Waiting != nil && !awaitsResult(&c, c.State) { // the count is still that of the last attempt
 			previous++
 		}
 		p.restoreAttempt(&c, previous, c.LastTerminationState)
@@ -75,6 +75,10 @@ func (p *pod) restoreAttempt(st *corev1.ContainerStatus, attempt int, state core
 	switch t := state.Terminated; {
 	case state.Running != nil:
 		c.State, c.Started = kubelet.StateRunning, state.Running.StartedAt.Time
+	case awaitsResult(st, state):
+		c.State = kubelet.StateRunning
+		c.Started = p.runtime.kernel.Now()
+		c.NotSimulated = state.Waiting.Message
 	case t != nil && t.ContainerID != "":
 		c.ID, c.State, c.Started, c.Finished = t.ContainerID, kubelet.StateExited, t.StartedAt.Time, t.FinishedAt.Time
 		c.ExitCode, c.Reason, c.Message = t.ExitCode, t.Reason, t.Message
@@ -84,7 +88,14 @@ func (p *pod) restoreAttempt(st *corev1.ContainerStatus, attempt int, state core
 	if c.Created = c.Started; c.ID == "" { // a client wrote this status
 		c.ID = containerID(p.spec.UID, c.Name, attempt)
 	}
-	p.addContainer(c)
+	if p.runtime.config.KeepReady {
+		c.NotSimulated = "" // the user has asked for assumed results since
+	}
+	p.addContainer(c).acceptResult()
+}
+
+func awaitsResult(st *corev1.ContainerStatus, state corev1.ContainerState) bool {
+	return state.Waiting != nil && state.Waiting.Reason == kubelet.ReasonNotSimulated && st.ContainerID != ""
 }
 
 // Reserve keeps the addresses and stored logs of pods whose nodes are not running.
@@ -99,13 +110,18 @@ func (r *Runtime) Reserve(pods []*corev1.Pod) {
 
 // Resume starts the commands of restored containers, and suspends those without a configuration.
 // It must precede any other start.
-func (r *Runtime) Resume(_ context.Context, configs []kubelet.ContainerConfig) {
+func (r *Runtime) Resume(ctx context.Context, configs []kubelet.ContainerConfig) {
+	roles := make([]podRole, len(configs))
+	for i := range configs {
+		roles[i], _ = r.roleOf(ctx, configs[i].Pod) // after an error, no result is assumed
+	}
 	r.kernel.Do(func() {
 		r.reports.resuming = true
 		now := r.kernel.Now()
 		starts := map[time.Duration][]resumed{} // by how long ago they are due
 		for i := range configs {
 			config := &configs[i]
+			r.pods[config.Pod.UID].role = roles[i]
 			for c := range r.pods[config.Pod.UID].running {
 				if c.Name == config.Container.Name && c.pod.ready {
 					ago := now.Sub(c.resume(*config, now))
@@ -158,6 +174,7 @@ func (c *container) resume(config kubelet.ContainerConfig, now time.Time) (at ti
 	c.adoptSpec(config)
 	own := slices.Concat(config.Command, config.Args)
 	switch {
+	case c.NotSimulated != "":
 	case !config.Original && mayHaveChanged(config.Container):
 		at = now
 		c.restartEvent("so the command of container " + c.Name + " starts again, with its variables' current values")

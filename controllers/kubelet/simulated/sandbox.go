@@ -33,7 +33,7 @@ type pod struct {
 
 	loopbackPorts []uint16 // see reportLoopback
 
-	isTest        bool // see isTestPod
+	role          podRole
 	skippedInit   bool // an init container of a test pod did not run
 	readSecrets   bool // a program has requested Secrets from the API
 	changed       bool // the next report names the pod

@@ -42,6 +42,8 @@ type Config struct {
 	Isolated  bool // likewise, because a script may have written the status that an address was restored from
 	Hints     bool // a placeholder explains its responses and refusals to every client, not only to browsers
 
+	// AssumeJobs lets Jobs succeed if their programs are not simulated, as KeepReady does. See verdict.go.
+	AssumeJobs bool
 	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
 	// succeeds without having run, and must not call the Runtime.
 	SkippedTest func(description string)

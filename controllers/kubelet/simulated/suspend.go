@@ -28,10 +28,12 @@ func (c *container) suspend() {
 // ResumeSuspended starts the command of a container that Resume had no configuration for. Other programs have run
 // since, so even a trivial command cannot be replayed.
 func (r *Runtime) ResumeSuspended(id string, config kubelet.ContainerConfig) {
+	role, _ := r.roleOf(r.ctx, config.Pod) // after an error, no result is assumed
 	r.withContainer(id, func(c *container) {
 		if !c.running() || !c.suspended {
 			return
 		}
+		c.pod.role = role
 		c.releaseProcesses(kernel.SIGKILL.Status())
 		r.kernel.Run() // frees the placeholder's ports
 		c.suspended = false

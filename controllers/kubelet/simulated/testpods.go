@@ -14,40 +14,56 @@ import (
 
 // A client waits for the result of a test pod, so with [Config.SkippedTest] its commands decide that in every mode.
 
-const helmHook = "helm.sh/hook"
+// podRole says what depends on a pod's result.
+type podRole struct {
+	isTest       bool // a Helm hook, the pod of one, or a standalone pod that runs its own commands to completion
+	needsVerdict bool // see verdict.go
+}
 
-// isTestPod accepts a Helm hook, the pod of one, and a standalone pod that runs its own commands to completion.
-func (r *Runtime) isTestPod(ctx context.Context, pod *corev1.Pod) (bool, error) {
-	if r.config.SkippedTest == nil || pod.Spec.RestartPolicy == corev1.RestartPolicyAlways {
-		return false, nil
+// roleOf must run outside the kernel. After an error, it returns the role of a plain Job's pod.
+func (r *Runtime) roleOf(ctx context.Context, pod *corev1.Pod) (role podRole, err error) {
+	endsTests := r.config.SkippedTest != nil
+	assumes := r.config.KeepReady || r.config.AssumeJobs
+	if pod.Spec.RestartPolicy == corev1.RestartPolicyAlways || assumes && !endsTests {
+		return podRole{}, nil
 	}
-	switch owner := metav1.GetControllerOfNoCopy(pod); {
-	case pod.Annotations[helmHook] != "":
-		return true, nil
-	case owner == nil:
-		mayBeServer := func(c corev1.Container) bool { return len(c.Command)+len(c.Args) == 0 || len(c.Ports) > 0 }
-		return !slices.ContainsFunc(pod.Spec.Containers, mayBeServer), nil
-	case owner.Kind == "Job" && r.config.Reader != nil:
-		object, err := r.config.Reader.Get(ctx, batchv1.Resource("jobs"), pod.Namespace, owner.Name)
-		if err != nil && !apierrors.IsNotFound(err) {
-			return false, fmt.Errorf("read the pod's Job: %w", err)
-		}
-		job, found := object.(*batchv1.Job)
-		return found && job.Annotations[helmHook] != "", nil
+	owner := metav1.GetControllerOfNoCopy(pod)
+	ofJob := owner != nil && owner.Kind == "Job"
+	hook := pod.Annotations[HelmHook]
+	if hook == "" && ofJob {
+		hook, err = r.hookOfJob(ctx, pod.Namespace, owner.Name)
 	}
-	return false, nil
+	mayBeServer := func(c corev1.Container) bool { return len(c.Command)+len(c.Args) == 0 || len(c.Ports) > 0 }
+	isTask := owner == nil && !slices.ContainsFunc(pod.Spec.Containers, mayBeServer)
+	role.isTest = endsTests && (hook != "" || isTask)
+	role.needsVerdict = !assumes && NeedsVerdict(hook, ofJob || role.isTest)
+	return role, err
+}
+
+func (r *Runtime) hookOfJob(ctx context.Context, namespace, name string) (string, error) {
+	if r.config.Reader == nil {
+		return "", nil
+	}
+	object, err := r.config.Reader.Get(ctx, batchv1.Resource("jobs"), namespace, name)
+	if err != nil && !apierrors.IsNotFound(err) {
+		return "", fmt.Errorf("read the pod's Job: %w", err)
+	}
+	if job, found := object.(*batchv1.Job); found {
+		return job.Annotations[HelmHook], nil
+	}
+	return "", nil
 }
 
 // runsOnce is like the function, and also accepts the main containers of a test pod.
 func (c *container) runsOnce() (once bool, after time.Duration) {
 	once, after = runsOnce(c.pod.spec, c.Name)
-	return once || c.pod.isTest && isMain(c.pod.spec, c.Name), after
+	return once || c.pod.role.isTest && isMain(c.pod.spec, c.Name), after
 }
 
 // isTest leaves out a test pod's sidecars.
 func (c *container) isTest() bool {
 	once, _ := c.runsOnce()
-	return c.pod.isTest && once
+	return c.pod.role.isTest && once
 }
 
 // skipTest reports a test container that is about to succeed without having run.

@@ -83,25 +83,31 @@ func describeAssumption(workload runtime.Object, a simulated.Assumption, remedy 
 		subject = strings.Join(strings.Fields(a.What), " ") + " in " + a.Image
 	}
 	reason := Prefix + "simulated pods cannot run " + subject
-	hint := reason + "; it is assumed to " + assumedResults(workload, a) + remedy
+	hint := reason + "; " + outcome(workload, a) + remedy
 	if a.What != "" && len(strings.Fields(hint)) > maxHintWords {
 		return reason + remedy
 	}
 	return hint
 }
 
-// assumedResults lists only what matters to this container.
-func assumedResults(workload runtime.Object, a simulated.Assumption) string {
+// outcome lists only what matters to this container.
+func outcome(workload runtime.Object, a simulated.Assumption) string {
 	if a.Partial {
-		return "succeed"
+		return "it is assumed to succeed"
 	}
-	_, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(workload)
+	template, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(workload)
 	all := slices.Concat(spec.InitContainers, spec.Containers)
 	i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == a.Container })
 	c := all[i]
 	exits := isJob(workload)
 	if i < len(spec.InitContainers) {
 		exits = ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+	}
+	isSidecar := i < len(spec.InitContainers) && !exits
+	mayEnd := spec.RestartPolicy != corev1.RestartPolicyAlways
+	hook := cmp.Or(template.Annotations[simulated.HelmHook], hookOfJob(workload))
+	if mayEnd && !isSidecar && simulated.NeedsVerdict(hook, isJob(workload)) {
+		return "the pod will wait as NotSimulated"
 	}
 
 	var results []string
@@ -126,9 +132,16 @@ func assumedResults(workload runtime.Object, a simulated.Assumption) string {
 	}
 	last := len(results) - 1
 	if last == 0 {
-		return results[0]
+		return "it is assumed to " + results[0]
 	}
-	return strings.Join(results[:last], ", ") + " and " + results[last]
+	return "it is assumed to " + strings.Join(results[:last], ", ") + " and " + results[last]
+}
+
+func hookOfJob(workload runtime.Object) string {
+	if job, ok := workload.(*batchv1.Job); ok {
+		return job.Annotations[simulated.HelmHook]
+	}
+	return ""
 }
 
 func isJob(workload runtime.Object) bool {

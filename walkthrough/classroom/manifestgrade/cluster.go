@@ -80,6 +80,7 @@ func (l *Lab) openIsolated(
 			c.NoHints = true
 			c.Images = l.Images
 			c.Guessed = guessed
+			c.AssumeJobs = true
 			c.AssumeDownload = plan.IsPublicHost
 		},
 	})

@@ -1,0 +1,64 @@
+package simulated
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"kuberow/api/simulate"
+)
+
+// A stand-in may let an application start, but the result of a Job or a test is a verdict. If the simulator cannot run
+// such a container, the container waits until an annotation states its result.
+
+// HelmHook is the annotation that lists the occasions on which Helm runs a pod or Job.
+const HelmHook = "helm.sh/hook"
+
+// NeedsVerdict reports whether a pod's result must not be assumed. hook is the HelmHook of the pod or its Job, and
+// completes means that a client waits for the pod to succeed.
+func NeedsVerdict(hook string, completes bool) bool {
+	if hook == "" {
+		return completes
+	}
+	return slices.ContainsFunc(strings.Split(strings.ToLower(hook), ","), func(occasion string) bool {
+		return slices.Contains([]string{"test", "test-success", "test-failure"}, strings.TrimSpace(occasion))
+	})
+}
+
+// needsVerdict leaves out sidecars, and containers whose annotations state their result.
+func (c *container) needsVerdict() bool {
+	once, _ := c.runsOnce()
+	return c.pod.role.needsVerdict && (once || isMain(c.pod.spec, c.Name)) && !c.pinned && !c.hasUnknownResult()
+}
+
+// awaitResult gives up on the container's command, without a result.
+func (c *container) awaitResult(what string) {
+	if c.pod.confidential() { // what may quote an argument
+		what = "the container's command"
+	}
+	annotation := simulate.ExitCode
+	if !isMain(c.pod.spec, c.Name) {
+		annotation += "." + c.Name
+	}
+	c.NotSimulated = notSimulatedMessage(what, "the container has no result. Run the cluster on Docker, "+
+		"or state an exit code with the pod annotation "+annotation)
+	c.event(corev1.EventTypeWarning, "NotSimulated", c.NotSimulated)
+	c.pod.markChanged()
+	c.standIn()
+}
+
+// acceptResult ends the wait of a container once its pod's annotations state how it exits.
+func (c *container) acceptResult() {
+	if c.NotSimulated == "" {
+		return
+	}
+	c.planExit()
+	if !c.pinned {
+		return
+	}
+	c.NotSimulated = ""
+	if c.planned != nil && c.planned.at.Before(c.now()) {
+		c.planned.at = c.now()
+	}
+}
