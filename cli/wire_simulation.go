@@ -46,7 +46,7 @@ func podSimulationOf(ctx context.Context, config *clientcmdapi.Config) string {
 		return mode != "" || !slices.Contains(ephemeral, dir), err
 	}
 	if wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, 3*time.Second, true, stored) != nil {
-		return server.SimulateReady // the default of ephemeral clusters and of early releases
+		return server.SimulateReady // the default of early releases
 	}
 	if stored, err := settings.Read(ctx, db); err == nil && stored.HasSystemPods() {
 		if stored.Rows[settings.AddOnsSetting] == "" {

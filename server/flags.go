@@ -94,7 +94,7 @@ func (c *Config) AddFlags(f *pflag.FlagSet) {
 				"new cluster, Docker if reachable)")
 		f.StringVar(&c.PodSimulation, "pod-simulation", c.PodSimulation,
 			"Simulated pods: full (commands and probes can fail) or ready (probes pass, and only trivial commands "+
-				"exit); a cluster remembers its mode (default full; ready for --ephemeral, and for a cluster of "+
+				"exit); a cluster remembers its mode (default full; ready for a cluster of "+
 				"an earlier release that stored none)")
 		f.BoolVar(&c.SeparateNodes, "separate-nodes", false,
 			"Give each node its own disk, address and log files; false shares those of the machine that runs Docker. "+

@@ -19,3 +19,10 @@ func TestReadyLineNamesTheRememberedSimulationMode(t *testing.T) {
 		must(t, c.Stop())
 	}
 }
+
+func TestEphemeralClusterSimulatesInFull(t *testing.T) {
+	c := mustStart(t, ScratchConfig(""))
+	if strings.Contains(c.Ready(), "--pod-simulation=ready") {
+		t.Errorf("got %q", c.Ready())
+	}
+}

@@ -80,8 +80,8 @@ func (s *Settings) SimulationMode(stored string) string {
 	switch {
 	case s.SystemPods:
 		return SimulateFull
-	case s.Ephemeral:
-		return cmp.Or(s.PodSimulation, stored, SimulateReady)
+	case s.Ephemeral: // kuberow wire waits until the mode is stored
+		return cmp.Or(s.PodSimulation, stored, SimulateFull)
 	}
 	return cmp.Or(s.PodSimulation, stored)
 }
