@@ -2,14 +2,16 @@ package kubelet
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// A container reads its variables and subPath files once. If a restored container got the current values, leaving and
-// resuming an exercise would do the work of a rollout. So it gets them from the history, if that reaches back far enough.
+// A container reads its variables and subPath files once. If a restored container got the current values, a restart of
+// the server would do the work of a rollout. So it gets them from the history, if that reaches back far enough.
 
 // History reads earlier versions of objects.
 type History interface {
@@ -27,7 +29,7 @@ type inputRevision struct{}
 func (k *polled) originalConfig(
 	ctx context.Context, w *worker, pod *corev1.Pod, running *Container,
 ) (_ ContainerConfig, ok bool) {
-	if k.History == nil {
+	if k.History == nil || !readsObjects(pod) {
 		return ContainerConfig{}, false
 	}
 	revision, err := k.History.ContainerStart(ctx, pod, running.ID)
@@ -50,4 +52,16 @@ func (k *polled) originalConfig(
 	}
 	config.Original = true
 	return config, err == nil
+}
+
+// readsObjects reports whether a pod's inputs may have changed. A large cluster would start slowly if every pod needed
+// the history, so the volume for API access does not count.
+func readsObjects(pod *corev1.Pod) bool {
+	fromObject := func(v corev1.EnvVar) bool { return v.ValueFrom != nil }
+	hasVariables := func(c specContainer) bool { return len(c.EnvFrom) > 0 || slices.ContainsFunc(c.Env, fromObject) }
+	hasFiles := func(v corev1.Volume) bool {
+		isOwnProjection := v.Projected != nil && !strings.HasPrefix(v.Name, "kube-api-access-")
+		return v.ConfigMap != nil || v.Secret != nil || isOwnProjection
+	}
+	return slices.ContainsFunc(allContainers(pod), hasVariables) || slices.ContainsFunc(pod.Spec.Volumes, hasFiles)
 }

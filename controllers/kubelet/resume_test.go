@@ -118,6 +118,7 @@ func TestProbesWaitForAResumedCommand(t *testing.T) {
 		"livenessProbe: {" + check + "}, startupProbe: {" + check + "failureThreshold: 99}",
 	} {
 		s := startJob(t, false, slow+probes, "")
+		s.exercise = true
 		s.run(2 * time.Minute)
 		for _, err := range []error{nil, errNoKey} {
 			s.failReads(secrets, err)

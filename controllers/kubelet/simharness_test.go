@@ -25,6 +25,7 @@ type simulation struct {
 	*world
 	runtime   *simulated.Runtime
 	keepReady bool
+	exercise  bool
 	syncs     int
 	cluster   kinds.Cluster
 }
@@ -55,7 +56,7 @@ func shell(script string) string {
 // restart replaces the kubelet and the simulator.
 func (s *simulation) restart() {
 	r, err := simulated.Open(s.t.Context(), simulated.Config{
-		Clock: s.clock, Reader: s.world, KeepReady: s.keepReady, Cluster: &s.cluster,
+		Clock: s.clock, Reader: s.world, KeepReady: s.keepReady, Cluster: &s.cluster, RepeatScripts: s.exercise,
 	})
 	if err != nil {
 		s.t.Fatal(err)

@@ -152,11 +152,34 @@ func TestSimulatorRestart(t *testing.T) {
 	s.expect(s.log()+s.state(), `^.*12:00:00.*\ntwo\nError`)
 
 	s = startPod(t, false, shell("for i in 1 2 3; do echo $i; sleep 4; done"), "")
+	s.exercise = true
 	s.run(5 * time.Second)
 	s.restart()
 	s.run(0)
 	s.expect(s.log()+s.state(), `^1\nReady$`)
 	s.expect(strings.Join(s.events, "\n"), "SimulationRestarted")
+}
+
+func TestInterruptedScriptIsCounted(t *testing.T) {
+	script := shell("touch /a; sleep 9000")
+	for _, c := range []struct{ container, policy, want string }{
+		{script, "Always", "^1 Ready"},
+		{script, "OnFailure", "^1 Ready"},
+		{script, "Never", "^0 Unknown The simulator restarted"},
+		{"command: [env, sh, -c, 'touch /a; sleep 9000']", "Always", "^1 Ready"},
+		{shell("echo a; sleep 9000"), "Never", "^0 Ready"},
+		{"image: nginx", "Never", "^0 Ready"},
+		{"command: [httpd, -f]", "Never", "^0 Ready"},
+		{"image: shop, command: [/start.sh, now]", "Never", "^0 Ready"},
+	} {
+		for _, keepReady := range []bool{false, true} {
+			s := startPod(t, keepReady, c.container, "restartPolicy: "+c.policy)
+			s.run(time.Minute)
+			s.restart()
+			s.run(time.Minute)
+			s.expect(fmt.Sprint(s.pod("p").Status.ContainerStatuses[0].RestartCount, " ", s.state()), c.want)
+		}
+	}
 }
 
 func (s *simulation) usage() kubelet.ContainerUsage {

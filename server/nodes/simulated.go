@@ -161,7 +161,13 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		Images:         s.config.Images,
 		Guessed:        s.config.Guessed,
 	}
-	if s.config.Exercise && s.config.Mode == settings.Single { // another leader would have other files
+	if s.config.Exercise {
+		config.RepeatScripts = true                      // resuming must change no restart count
+		config.MaxScratchBytes = podstore.MaxVolumeBytes // a hub limits the size of saved work
+	}
+	isGrading := s.config.Exercise && s.config.Mode == settings.Deterministic
+	mayRestart := !s.config.Ephemeral && !isGrading
+	if mayRestart && s.config.Mode != settings.Replicated { // another leader would have other files
 		config.ScratchFile = filepath.Join(s.config.DataDir, "container-files.json")
 	}
 	if s.config.Mode == settings.Deterministic { // its clock does not move while the machine sleeps

@@ -81,13 +81,9 @@ func (t *Term) simulationMode(ctx context.Context) (string, error) {
 func (t *Term) startKubelet(ctx context.Context, runtime kubelet.Runtime) (*kubelet.Kubelet, error) {
 	fleet := sets.New(Names(t.Config, t.Baseline)...)
 	t.warnOfSurplusNodes(ctx, fleet)
-	var history kubelet.History
-	if t.Config.Exercise {
-		history = t.API.Reader().(kubelet.History)
-	}
 	k := kubelet.New(kubelet.Config{
 		Runtime: runtime, Clock: t.Clock, Reader: t.API.Reader(), Cluster: t.Cluster, Logger: t.Log,
-		History:      history,
+		History:      t.API.Reader().(kubelet.History),
 		KeySeed:      t.KeySeed,
 		NoProbeDelay: t.Config.NoProbeDelay,
 		Wake:         func(k controllers.Key) { t.Leader.Wake(kubelet.Name, k) },

@@ -215,7 +215,7 @@ func (r *run) container(name string) fields {
 		succeeds: "exit 0", signs: "printf " + signature + " >/dev/termination-log",
 		fails: "exit 3", waits: wait, waitsToInitialize: wait,
 	}[name]
-	// The simulator resumes a trivial command after a restart, and starts any other one again.
+	// The simulator resumes a trivial command after a restart, and interrupts any other script.
 	if r.runsScripts && r.oneIn(2) {
 		script = "ls / >/dev/null; " + script
 	}

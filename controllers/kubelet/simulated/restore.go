@@ -123,7 +123,12 @@ func (r *Runtime) Resume(ctx context.Context, configs []kubelet.ContainerConfig)
 			config := &configs[i]
 			r.pods[config.Pod.UID].role = roles[i]
 			for c := range r.pods[config.Pod.UID].running {
-				if c.Name == config.Container.Name && c.pod.ready {
+				switch {
+				case c.Name != config.Container.Name || !c.pod.ready:
+				case c.isInterrupted(*config):
+					c.reportLostEmptyDirs(*config)
+					c.interrupt(now)
+				default:
 					ago := now.Sub(c.resume(*config, now))
 					starts[ago] = append(starts[ago], resumed{c, config})
 				}
@@ -195,6 +200,10 @@ func (c *container) reportLostState(config kubelet.ContainerConfig) {
 	if hasVariablesFromObjects(config.Container) && !config.Original && !alreadyReported {
 		c.restartEvent("so the variables of container " + c.Name + " get the current values of ConfigMaps and Secrets")
 	}
+	c.reportLostEmptyDirs(config)
+}
+
+func (c *container) reportLostEmptyDirs(config kubelet.ContainerConfig) {
 	var emptyDirs []string
 	for _, m := range config.Mounts {
 		writableEmptyDir := !m.ReadOnly && c.pod.volumeSource(m.Volume).EmptyDir != nil

@@ -152,6 +152,9 @@ func (p *pod) stop() {
 		r.free(p)
 	}
 	p.releaseVolumes()
+	if p.scratch != nil { // its files must not stay on disk
+		r.scratchChanged()
+	}
 	p.scratch = nil
 	p.ready = false
 	p.pause = nil

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"reflect"
 	"slices"
+	"strings"
 	"time"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/controllers/kubelet/simulated/podstore"
@@ -15,7 +17,7 @@ import (
 )
 
 // Scratch files are those that a real node keeps only for a running pod: its emptyDirs and its containers' writable
-// layers. An exercise keeps them in [Config.ScratchFile], so that resuming it does not undo a student's kubectl exec.
+// layers. They are kept in [Config.ScratchFile], because a restart of the server must not undo a kubectl exec.
 // They stay out of the database, whose volume_file shows what outlives a pod.
 
 // scratchDelay is long, because many pods append to a file all the time. An exec and Close save at once.
@@ -47,19 +49,46 @@ func (p *pod) trackScratch(key string, volume, image *vfs.Volume) {
 	p.scratch[key] = v
 	volume.OnChange = func() {
 		v.changed = true
-		r.storage.scratchDirty = true
-		r.saveAfter(max(scratchDelay, r.reports.jumpEnd.Sub(r.kernel.Now())))
+		r.scratchChanged()
+	}
+	if strings.HasPrefix(key, emptyDirPrefix) {
+		r.scratchChanged()
+	}
+	if !r.reports.resuming || !r.config.RepeatScripts { // a server such as Redis reads its files when it starts
+		r.restoreVolume(key, v)
 	}
 }
 
-// saveScratch is a part of save.
-func (r *Runtime) saveScratch() error {
+func (r *Runtime) scratchChanged() {
+	r.saveScratchAfter(max(scratchDelay, r.reports.jumpEnd.Sub(r.kernel.Now())))
+}
+
+func (r *Runtime) saveScratchAfter(d time.Duration) {
+	r.storage.scratchDue = earliest(r.storage.scratchDue, r.kernel.Now().Add(d))
+	r.saveAfter(d)
+}
+
+func (p *pod) hasScratchEmptyDir() bool {
+	for key := range p.scratch {
+		if strings.HasPrefix(key, emptyDirPrefix) {
+			return true
+		}
+	}
+	return false
+}
+
+// saveScratch is a part of save. The file holds all pods, so it is not written each time that one of them exits.
+func (r *Runtime) saveScratch(onlyIfDue bool) error {
 	var all map[string]scratchChanges
 	r.kernel.Do(func() {
-		if r.storage.scratchDirty {
+		switch due := r.storage.scratchDue; {
+		case due.IsZero():
+		case onlyIfDue && due.After(r.kernel.Now()):
+			r.saveAfter(due.Sub(r.kernel.Now()))
+		default:
 			all = r.collectScratch()
+			r.storage.scratchDue = time.Time{}
 		}
-		r.storage.scratchDirty = false
 	})
 	if all == nil {
 		return nil
@@ -67,21 +96,40 @@ func (r *Runtime) saveScratch() error {
 	text, _ := json.Marshal(all) // every field can be encoded
 	err := atomicfile.Write(r.config.ScratchFile, text, atomicfile.Options{})
 	if err != nil {
-		r.kernel.Do(func() { r.storage.scratchDirty = true })
+		r.kernel.Do(func() { r.saveScratchAfter(saveRetry) })
 	}
 	return err
 }
 
 func (r *Runtime) collectScratch() map[string]scratchChanges {
 	all := map[string]scratchChanges{}
+	for key, stored := range r.storage.scratch {
+		if r.awaitsMount(key) {
+			all[key] = stored
+		}
+	}
 	for _, p := range r.pods {
 		for key, v := range p.scratch {
-			if v.changed && v.Size() <= podstore.MaxVolumeBytes && !p.confidential() {
+			// An unchanged emptyDir is stored too, which tells the next start that none of its files were lost.
+			wanted := v.changed || strings.HasPrefix(key, emptyDirPrefix)
+			fits := r.config.MaxScratchBytes == 0 || v.Size() <= r.config.MaxScratchBytes
+			if wanted && fits && !p.confidential() {
 				all[key] = v.changes()
 			}
 		}
 	}
 	return all
+}
+
+// awaitsMount reports whether a stored volume can still be mounted, as when a container restarts after its back-off.
+func (r *Runtime) awaitsMount(key string) bool {
+	rest, isEmptyDir := strings.CutPrefix(key, emptyDirPrefix)
+	if !isEmptyDir {
+		return r.containers[key] != nil && r.containers[key].running()
+	}
+	uid, _, _ := strings.Cut(rest, "/")
+	p := r.pods[types.UID(uid)]
+	return p != nil && p.ready || r.reserved[types.UID(uid)]
 }
 
 // loadScratch only warns about a damaged file, because pods can run without it.
@@ -100,56 +148,47 @@ func (r *Runtime) loadScratch() (all map[string]scratchChanges) {
 	return all
 }
 
-// restoreScratch runs after the restarted commands have reached their first wait. Any earlier, a command would create
-// its files a second time, including those that the student has deleted since.
+// restoreScratch runs after repeated scripts have reached their first wait. Any earlier, a script would create its
+// files a second time, including those that the student has deleted since.
 func (r *Runtime) restoreScratch() {
 	for _, p := range r.pods {
 		for key, v := range p.scratch {
-			if stored, found := r.storage.scratch[key]; found {
-				v.restore(stored, r.kernel.Now)
-			}
+			r.restoreVolume(key, v)
 		}
 	}
-	r.storage.scratch = nil
 }
 
-func (v *scratchVolume) changes() (c scratchChanges) {
-	original := filesByPath(v.image)
-	for _, f := range toFiles(v.Entries()) {
-		if !reflect.DeepEqual(f, original[f.Path]) {
-			c.Files = append(c.Files, f)
-		}
-		delete(original, f.Path)
+func (r *Runtime) restoreVolume(key string, v *scratchVolume) {
+	if stored, found := r.storage.scratch[key]; found {
+		v.restore(stored, r.kernel.Now)
+		delete(r.storage.scratch, key)
 	}
-	for name := range original {
-		c.Removed = append(c.Removed, name)
-	}
-	return c
+}
+
+func (v *scratchVolume) changes() scratchChanges {
+	written, removed := v.Changes(v.image)
+	return scratchChanges{Files: toFiles(written), Removed: removed}
 }
 
 // restore changes files in place, because programs have them open.
 func (v *scratchVolume) restore(c scratchChanges, now func() time.Time) {
-	wanted := filesByPath(v.image)
-	for _, name := range c.Removed {
-		delete(wanted, name)
-	}
+	wanted := map[string]string{} // the type of each file
 	for _, f := range c.Files {
-		wanted[f.Path] = f
+		wanted[f.Path] = f.Type
 	}
-	files := vfs.New(vfs.User{}, now, vfs.Mount{Path: "/", Volume: v.Volume})
-	for _, f := range slices.Backward(toFiles(v.Entries())) {
-		if wanted[f.Path].Type != f.Type {
-			_ = files.Remove("/" + f.Path) // root may, and a directory's contents come first
+	stale := slices.Clone(c.Removed)
+	written, _ := v.Changes(v.image)
+	for _, f := range toFiles(written) {
+		fileType, stored := wanted[f.Path]
+		if stored && fileType != f.Type || !stored && !v.image.Has(f.Path) {
+			stale = append(stale, f.Path)
 		}
+	}
+	slices.Sort(stale)
+	files := vfs.New(vfs.User{}, now, vfs.Mount{Path: "/", Volume: v.Volume})
+	for _, name := range slices.Backward(stale) {
+		_ = files.Remove("/" + name) // root may, and a directory's contents come first
 	}
 	v.Put(toEntries(c.Files)...)
 	v.changed = true
-}
-
-func filesByPath(v *vfs.Volume) map[string]podstore.File {
-	files := map[string]podstore.File{}
-	for _, f := range toFiles(v.Entries()) {
-		files[f.Path] = f
-	}
-	return files
 }

@@ -70,6 +70,10 @@ type Config struct {
 	Stopped podstore.Pause
 	// ScratchFile, if set, keeps the emptyDirs and writable layers of running pods across a restart. It needs a Store.
 	ScratchFile string
+	// MaxScratchBytes, if set, keeps larger volumes out of the ScratchFile.
+	MaxScratchBytes int64
+	// RepeatScripts starts the scripts of restored containers again, without counting a restart. See interrupt.go.
+	RepeatScripts bool
 
 	// Turn is set if the clock stands still. It calls f while nothing else writes to the cluster. f may call pass to run
 	// the controllers and advance the clock.

@@ -37,15 +37,15 @@ type storage struct {
 	quota    vfs.Quota
 	volumes  map[string]*vfs.Volume    // by handle
 	withLogs map[string]bool           // UIDs of pods
-	scratch  map[string]scratchChanges // as stored, until Resume has restored them
+	scratch  map[string]scratchChanges // as stored, until they are mounted
 	pauses   podstore.Pauses
 
-	due          time.Time // zero if the following are empty
-	dirty        map[string]bool
-	exited       []*container
-	deletedLogs  []string
-	pausesDirty  bool
-	scratchDirty bool
+	due         time.Time // zero if the following are empty
+	dirty       map[string]bool
+	exited      []*container
+	deletedLogs []string
+	pausesDirty bool
+	scratchDue  time.Time // zero if the ScratchFile is current
 
 	sessions []*session            // the open ones
 	writers  map[string]*container // by handle: the last container to write, until it is saved or has an event
@@ -128,6 +128,9 @@ func (c *container) storeResults() {
 	}
 	if once, _ := runsOnce(c.pod.spec, c.Name); once && !isMain(c.pod.spec, c.Name) && c.ExitCode == 0 {
 		c.storeEmptyDirs()
+		if c.pod.hasScratchEmptyDir() { // an older copy would replace these files
+			r.saveScratchAfter(0)
+		}
 	}
 	r.saveAfter(0)
 }
@@ -167,18 +170,22 @@ func (r *Runtime) saveIfDue(ctx context.Context) {
 	var due bool
 	r.kernel.Do(func() { due = !r.storage.due.IsZero() && !r.storage.due.After(r.kernel.Now()) })
 	if due {
-		r.saveOrWarn(ctx)
+		r.warnIfUnsaved(ctx, r.saveChanges(ctx, true))
 	}
 }
 
-func (r *Runtime) saveOrWarn(ctx context.Context) {
-	if err := r.save(ctx); err != nil && ctx.Err() == nil {
+func (r *Runtime) saveOrWarn(ctx context.Context) { r.warnIfUnsaved(ctx, r.save(ctx)) }
+
+func (r *Runtime) warnIfUnsaved(ctx context.Context, err error) {
+	if err != nil && ctx.Err() == nil {
 		r.config.Logger.Warn("failed to store the volumes or logs of simulated pods; retrying", "error", err)
 	}
 }
 
 // save stores all changes. After an error they are still unsaved, and a later report tries again.
-func (r *Runtime) save(ctx context.Context) error {
+func (r *Runtime) save(ctx context.Context) error { return r.saveChanges(ctx, false) }
+
+func (r *Runtime) saveChanges(ctx context.Context, scratchOnlyIfDue bool) error {
 	s := &r.storage
 	s.saving.Lock()
 	defer s.saving.Unlock()
@@ -188,7 +195,7 @@ func (r *Runtime) save(ctx context.Context) error {
 		r.kernel.Do(func() { clear(s.writers) })
 		return nil
 	}
-	err := errors.Join(batch.write(ctx, r.config.Store), r.saveScratch())
+	err := errors.Join(batch.write(ctx, r.config.Store), r.saveScratch(scratchOnlyIfDue))
 	r.kernel.Do(func() {
 		stored := len(batch.exited) - len(batch.logs)
 		for _, c := range batch.exited[:stored] {

@@ -34,6 +34,13 @@ func (r *Runtime) ResumeSuspended(id string, config kubelet.ContainerConfig) {
 			return
 		}
 		c.pod.role = role
+		if c.isInterrupted(config) {
+			c.interrupt(c.now())
+			return
+		}
+		if own := c.pod.scratch[c.ID]; own != nil && r.storage.scratch != nil { // run mounts its files again
+			r.storage.scratch[c.ID] = own.changes()
+		}
 		c.releaseProcesses(kernel.SIGKILL.Status())
 		r.kernel.Run() // frees the placeholder's ports
 		c.suspended = false
@@ -42,6 +49,7 @@ func (r *Runtime) ResumeSuspended(id string, config kubelet.ContainerConfig) {
 		c.restartEvent("so the command of container " + c.Name + " starts again, now that its inputs can be read")
 		r.reports.resuming = true
 		_ = c.run(config) // the container's status shows the error
+		r.restoreScratch()
 		r.reports.resuming = false
 		c.pod.markChanged()
 	})

@@ -159,18 +159,53 @@ func (v *Volume) Replace(entries ...Entry) {
 // The result stays valid when the volume changes. Hard links appear as separate files.
 func (v *Volume) Entries() []Entry { return v.appendEntries(nil, ".", v.loadedRoot()) }
 
-func (v *Volume) appendEntries(list []Entry, name string, n *node) []Entry {
+func (v *Volume) entry(name string, n *node) Entry {
 	if n.volume == v && !n.shared {
 		n.shared = true
 	}
-	list = append(list, Entry{
+	return Entry{
 		Path: name, Mode: n.mode, UID: n.uid, GID: n.gid, ModTime: n.modTime, Data: slices.Clip(n.data), Lazy: n.lazy,
-	})
+	}
+}
+
+func (v *Volume) appendEntries(list []Entry, name string, n *node) []Entry {
+	list = append(list, v.entry(name, n))
 	for _, child := range slices.Sorted(maps.Keys(n.children)) {
 		list = v.appendEntries(list, path.Join(name, child), n.children[child])
 	}
 	return list
 }
+
+// Changes returns how an overlay differs from its image: the entries that it has written, in the order of Entries, and
+// the paths that it lacks. It skips the directories that the two still share.
+func (v *Volume) Changes(image *Volume) (written []Entry, removed []string) {
+	var compare func(name string, n, original *node)
+	compare = func(name string, n, original *node) {
+		switch {
+		case n == original:
+		case n == nil:
+			for _, e := range image.appendEntries(nil, name, original) {
+				removed = append(removed, e.Path)
+			}
+		case original == nil:
+			written = v.appendEntries(written, name, n)
+		default:
+			written = append(written, v.entry(name, n))
+			names := slices.AppendSeq(slices.Collect(maps.Keys(n.children)), maps.Keys(original.children))
+			isShared := func(child string) bool { return n.children[child] == original.children[child] }
+			names = slices.DeleteFunc(names, isShared)
+			slices.Sort(names)
+			for _, child := range slices.Compact(names) {
+				compare(path.Join(name, child), n.children[child], original.children[child])
+			}
+		}
+	}
+	compare(".", v.loadedRoot(), image.loadedRoot())
+	return written, removed
+}
+
+// Has reports whether a path of Entries exists.
+func (v *Volume) Has(name string) bool { return name == "." || v.find(name) != nil }
 
 func (v *Volume) find(name string) *node {
 	n := v.loadedRoot()
