@@ -25,7 +25,7 @@ func DefaultConfig() Config {
 	return config
 }
 
-// Start starts a cluster and returns when it is ready.
+// Start starts a cluster and returns when it serves requests.
 // ctx bounds only the start; call the Stop method to shut the cluster down.
 func Start(ctx context.Context, config Config) (*Cluster, error) { return server.Start(ctx, config) }
 
