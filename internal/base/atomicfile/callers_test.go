@@ -19,6 +19,7 @@ var otherRenames = map[string]string{
 	"test/":                                     "test tools",
 	"internal/base/atomicfile/":                 "the implementation",
 	"internal/base/clusterenv/":                 "moves a command's files home, and stays inside an os.Root",
+	"server/datadir/volumes.go":                 "moves a directory of synced archives",
 	"server/datadir/snapshot.go":                "moves a directory of synced keys",
 	"internal/base/dbfile/copy.go":              "publishes a database, and must never replace one",
 	"internal/base/program/program.go":          "replaces links to a running program",
