@@ -150,6 +150,7 @@ func (c *container) create(config kubelet.ContainerConfig) {
 		MemoryLimit: config.Container.Resources.Limits.Memory().Value(),
 		SharePIDs:   c.pod.pidNamespace(config.Target), Network: c.pod.host, OnSkip: c.skipped, OnGuess: c.guessed,
 	})
+	c.watchMissingFiles()
 	if r.config.AssumeDownload != nil && !isMain(c.pod.spec, c.Name) {
 		c.processes.AssumeDownload = c.assumeDownload
 	}
@@ -206,6 +207,8 @@ func (c *container) commandExited(e kernel.Exit) {
 			what = "the image " + c.Image
 		}
 		c.fallBack(what)
+	case !interactive && !c.signaled && c.lacksImageFiles():
+		c.fallBack("the content of the image " + c.Image)
 	case e.Code != 0 && !interactive && !c.signaled && c.mayNeedImageFiles(c.log.lastLines(3)):
 		c.fallBack("the content of the image " + c.Image)
 	case e.Code != 0 && !interactive && !c.signaled && c.pod.skippedInit:

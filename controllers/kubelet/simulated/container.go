@@ -46,6 +46,7 @@ type container struct {
 	stopWatch func()    // of its files, for resting probes
 	reported  []string  // messages of its NotSimulated events
 	assumed   string    // what fallBack gave up on
+	missing   []string  // see watchMissingFiles
 	usage     usageHistory
 
 	namedPorts []uint16 // only for a described image; see namedPorts

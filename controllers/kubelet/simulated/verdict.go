@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/api/simulate"
+	"kuberow/controllers/kubelet/simulated/internal/vfs"
 )
 
 // A stand-in may let an application start, but the result of a Job or a test is a verdict. If the simulator cannot run
@@ -30,6 +31,32 @@ func NeedsVerdict(hook string, completes bool) bool {
 func (c *container) needsVerdict() bool {
 	once, _ := c.runsOnce()
 	return c.pod.role.needsVerdict && (once || isMain(c.pod.spec, c.Name)) && !c.pinned && !c.hasUnknownResult()
+}
+
+// maxMissing bounds the paths that a container remembers. Past it, the result counts as unknown.
+const maxMissing = 1000
+
+// watchMissingFiles notes the files that a script looks for in an unknown image. The real one may have them, so a test
+// such as [ -x /app/migrate ] decides nothing. Images leave /tmp empty.
+func (c *container) watchMissingFiles() {
+	c.missing = nil
+	if c.image.Known || !c.needsVerdict() {
+		return
+	}
+	c.processes.FS.OnMissing = func(name string) {
+		if len(c.missing) < maxMissing && !vfs.Within(name, "/tmp") && !slices.Contains(c.missing, name) {
+			c.missing = append(c.missing, name)
+		}
+	}
+}
+
+// lacksImageFiles reports whether the script has looked for such a file, and has not created it since.
+func (c *container) lacksImageFiles() bool {
+	isAbsent := func(name string) bool {
+		_, err := c.processes.FS.As(vfs.User{}).Lstat(name)
+		return err != nil
+	}
+	return len(c.missing) == maxMissing || slices.ContainsFunc(c.missing, isAbsent)
 }
 
 // awaitResult gives up on the container's command, without a result.

@@ -49,6 +49,7 @@ func (f *FS) Open(name string, flag Flag, perm fs.FileMode) (*File, error) {
 		at.node, err = f.openExisting(at, flag)
 	}
 	if err != nil {
+		f.reportMissing(at, err)
 		return nil, err
 	}
 	file := &File{fs: f, name: at.path, node: at.node, flag: flag}

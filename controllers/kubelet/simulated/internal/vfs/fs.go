@@ -1,6 +1,7 @@
 package vfs
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -41,6 +42,9 @@ type FS struct {
 	Proc func(name string) *ProcFile
 	// MountError describes the first checked mount that Linux would refuse. New mounts it anyway.
 	MountError error
+	// OnMissing, if set, gets the first missing element of a path that a program looked for in the root volume.
+	// A search for a program does not count.
+	OnMissing func(name string)
 
 	now    func() time.Time
 	mounts []Mount // sorted by path, so a mount follows those that contain it
@@ -248,11 +252,23 @@ func descend(dir, element, whole string) string {
 }
 
 func (f *FS) existing(name string, follow bool) (location, error) {
+	at, err := f.lookUp(name, follow)
+	f.reportMissing(at, err)
+	return at, err
+}
+
+func (f *FS) lookUp(name string, follow bool) (location, error) {
 	at, err := f.resolve(name, follow)
 	if err == nil && at.node == nil {
 		err = ErrNotExist
 	}
 	return at, err
+}
+
+func (f *FS) reportMissing(at location, err error) {
+	if f.OnMissing != nil && errors.Is(err, ErrNotExist) && at.mount == &f.mounts[0] {
+		f.OnMissing(at.path)
+	}
 }
 
 // Permissions for Access.
@@ -300,7 +316,7 @@ func (f *FS) Access(name string, want fs.FileMode) error {
 
 // CheckExecutable checks that name is a regular file that the user may execute.
 func (f *FS) CheckExecutable(name string) error {
-	at, err := f.existing(name, true)
+	at, err := f.lookUp(name, true)
 	if err != nil {
 		return err
 	}
