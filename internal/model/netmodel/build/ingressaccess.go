@@ -12,13 +12,14 @@ import (
 // The names, after the slash, of the annotations with which well-known controllers restrict access.
 var (
 	authenticationNames = strings.Fields(`auth-type auth-secret auth-url auth-uri auth-tls-secret basic-auth-secret
-		client-ca jwt-key mutual-authentication oauth`)
+		client-ca jwt-key mutual-authentication oauth
+		allow_any_authenticated_user allowed_domains allowed_groups allowed_idp_claims allowed_users`)
 	allowListNames = strings.Fields(`allow-list allowlist-source-range inbound-cidrs ip_allowlist ip_whitelist whitelist
 		whitelist-source-range`)
 	denyListNames = strings.Fields(`blacklist blocklist-source-range deny-list denylist-source-range`)
 	// These refer to rules that kuberow cannot read, and which may do either.
-	referenceNames = strings.Fields(`plugin-config-name plugins policies router.middlewares security-groups
-		security-group-prefix-lists`)
+	referenceNames = strings.Fields(`plugin-config-name plugins policies policy router.middlewares security-groups
+		security-group-prefix-lists skipper-filter skipper-predicate skipper-routes`)
 )
 
 // accessDirective matches what restricts access in a snippet for nginx or HAProxy.

@@ -26,7 +26,7 @@ func MissingClass(ing *networkingv1.Ingress, classes []*networkingv1.IngressClas
 // controllerKey matches the annotations of well-known Ingress controllers. Any other may belong to a tool such as Helm.
 var controllerKey = regexp.MustCompile(`(^|\.)(ingress\.(kubernetes|gcp\.kubernetes|cilium)\.io|nginx\.(org|com)|` +
 	`konghq\.com|haproxy\.(org|com)|haproxy-ingress\.github\.io|projectcontour\.io|apisix\.apache\.org|` +
-	`networking\.gke\.io|router\.openshift\.io)/|^kubernetes\.io/ingress\.`)
+	`higress\.io|ingress\.pomerium\.io|zalando\.org|networking\.gke\.io|router\.openshift\.io)/|^kubernetes\.io/ingress\.`)
 
 // IgnoredAnnotations lists the annotations for other controllers that have no effect on a served Ingress.
 func IgnoredAnnotations(ing *networkingv1.Ingress) string {
