@@ -80,6 +80,16 @@ func TestEverySpellingIsHidden(t *testing.T) {
 	}
 }
 
+func TestAValueThatAShellHasSplitIsHidden(t *testing.T) {
+	var m textmask.Matcher
+	for _, part := range textmask.Parts("line one\n\tline two\n") {
+		m.AddSecret(part, "(x)")
+	}
+	if got := m.Hide("got line one line two."); got != "got (x)." {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestKeptWordsStay(t *testing.T) {
 	var m textmask.Matcher
 	m.AddSecret("test", "(x)")

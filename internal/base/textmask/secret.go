@@ -42,6 +42,7 @@ func (m *Matcher) AddSecret(value, with string) {
 // Parts returns a Secret's value, and the parts of it that a program may print alone.
 func Parts(value string) []string {
 	parts := slices.Concat([]string{value}, LongLines(value), OtherPasswords(value))
+	parts = append(parts, strings.Join(strings.Fields(value), " ")) // as echo prints an unquoted variable
 	for _, password := range Passwords(value) {
 		parts = append(parts, password, Unescaped(password))
 	}
