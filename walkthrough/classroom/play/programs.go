@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"kuberow/internal/base/gitignore"
 	"kuberow/internal/base/program"
 )
 
@@ -29,7 +30,7 @@ func (d *Desk) layOut(binary string) (err error) {
 	if d.bin, err = install(binary, filepath.Join(d.data(), "bin"), programs...); err != nil {
 		return fmt.Errorf("provide kubectl: %w", err)
 	}
-	return nil
+	return gitignore.Add(d.data(), "/bin/", "/cache/", "/shell/") // the shell's history can have passwords
 }
 
 func (d *Desk) program(name string) string { return program.Path(d.bin, name) }
