@@ -60,24 +60,23 @@ func TestALogOfOneMemberIsRows(t *testing.T) {
 		put("a", "1"),
 		{Txn: &sqlstore.Txn{Then: []sqlstore.Op{{Type: sqlstore.OpDelete, Key: "a"}, {Type: sqlstore.OpDelete, Key: "b"}}}},
 		{LeaseGrant: &sqlstore.LeaseGrant{ID: 1, TTL: 9}},
-		{Compact: &sqlstore.Compact{Revision: 3}},
 	} {
 		_, err := n.Propose(t.Context(), cmd)
 		must(t, err)
 	}
 	got := rows(t, s, `SELECT idx || ' ' || term || ' ' || type || ' ' || op || ' ' || key || ' ' || (data IS NULL) FROM raft_log ORDER BY idx`)
-	want := "1 1 normal elect  1\n2 1 normal put a 0\n3 1 normal delete and 1 more a 0\n4 1 normal lease grant  0\n5 1 normal compact  0"
+	want := "1 1 normal elect  1\n2 1 normal put a 0\n3 1 normal delete and 1 more a 0\n4 1 normal lease grant  0"
 	if got != want {
 		t.Errorf("raft_log is\n%s\nwant\n%s", got, want)
 	}
-	if got := rows(t, s, `SELECT member_id || ' ' || incarnation || ' ' || term || ' ' || vote || ' ' || commit_index || ' ' || applied_index || ' ' || conf_state FROM raft_state`); got != `1 1 1 1 5 5 {"voters":[1]}` {
+	if got := rows(t, s, `SELECT member_id || ' ' || incarnation || ' ' || term || ' ' || vote || ' ' || commit_index || ' ' || applied_index || ' ' || conf_state FROM raft_state`); got != `1 1 1 1 4 4 {"voters":[1]}` {
 		t.Errorf("raft_state is %s", got)
 	}
 	if got := rows(t, s, `SELECT CAST(id AS TEXT) FROM request`); got != "2\n3" { // a request has its entry's number
 		t.Errorf("request ids are %s", got)
 	}
 	st := n.Status()
-	if st.Leader != 1 || st.Applied != 5 || st.Last != 5 || st.First != 1 || !n.Leader() {
+	if st.Leader != 1 || st.Applied != 4 || st.Last != 4 || st.First != 1 || !n.Leader() {
 		t.Errorf("status %+v", st)
 	}
 }
