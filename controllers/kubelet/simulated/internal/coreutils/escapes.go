@@ -13,7 +13,10 @@ import (
 func (c *command) isGNU() bool { return IsDebian(c.Process) }
 
 // IsDebian reports whether the real image is based on Debian, whose sh is dash.
-func IsDebian(p *kernel.Process) bool { return p.FS().CheckExecutable("/usr/bin/apt-get") == nil }
+func IsDebian(p *kernel.Process) bool {
+	files := p.FS().As(p.FS().User) // a view without OnMissing, because no script has asked for this file
+	return files.Access("/usr/bin/apt-get", 0) == nil
+}
 
 // controlCharacters are the escapes of one letter. Most programs know only some of them.
 var controlCharacters = map[byte]byte{
