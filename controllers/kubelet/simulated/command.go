@@ -207,6 +207,8 @@ func (c *container) commandExited(e kernel.Exit) {
 			what = "the image " + c.Image
 		}
 		c.fallBack(what)
+	case e.Assumed != "" && !interactive && !c.signaled && c.needsVerdict():
+		c.fallBack(e.Assumed)
 	case !interactive && !c.signaled && c.lacksImageFiles():
 		c.fallBack("the content of the image " + c.Image)
 	case e.Code != 0 && !interactive && !c.signaled && c.mayNeedImageFiles(c.log.lastLines(3)):

@@ -33,7 +33,9 @@ func Envsubst(p *kernel.Process) int {
 func SubstituteVariables(p *kernel.Process, input string, selects func(name string) bool) string {
 	return variableReference.ReplaceAllStringFunc(input, func(text string) string {
 		if name := strings.Trim(text, "${}"); selects(name) {
-			text = p.Getenv(name)
+			if text = p.Getenv(name); text == "" {
+				p.AssumeUnset(name)
+			}
 		}
 		p.Work(len(p.Env))
 		p.Alloc(len(text))

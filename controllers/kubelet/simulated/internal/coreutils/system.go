@@ -29,6 +29,9 @@ func env(c *command) {
 }
 
 func printenv(c *command) {
+	if len(c.args) == 0 && c.Container.UnknownImage {
+		c.Assume("the list of the image's variables")
+	}
 	for _, pair := range choose(len(c.args) == 0, c.Env, nil) {
 		c.println(pair)
 	}
@@ -38,6 +41,7 @@ func printenv(c *command) {
 		if slices.ContainsFunc(c.Env, func(pair string) bool { return strings.HasPrefix(pair, prefix) }) {
 			c.println(c.Getenv(name))
 		} else {
+			c.AssumeUnset(name)
 			c.status = 1
 		}
 	}

@@ -106,6 +106,7 @@ type Exit struct {
 	Code            int
 	Reason, Message string             // set if the container was killed for exceeding a limit
 	NotSimulated    *NotSimulatedError // set if the command was abandoned; Code is then StatusNotSimulated
+	Assumed         string             // the first thing that a process of the command passed to Assume
 }
 
 // session is what the processes of one Command share.
@@ -114,6 +115,8 @@ type session struct {
 	stderr io.Writer // for the simulator's own messages, which scripts cannot redirect
 	onExit func(Exit)
 	steps  int // in this time slice
+
+	assumed string
 }
 
 func (s *session) report(message string) {

@@ -138,6 +138,7 @@ func (p *Process) finish() {
 	}
 	p.exited.Wake()
 	if s := p.session; p == s.leader && s.onExit != nil && !c.kernel.closed {
+		p.exit.Assumed = s.assumed
 		s.onExit(p.exit)
 	}
 }

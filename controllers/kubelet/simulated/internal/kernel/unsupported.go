@@ -40,6 +40,21 @@ func (p *Process) Guess(guess imagemodel.Guess, what string) {
 	}
 }
 
+// Assume records that the Command's result may rest on something that the simulator made up. The Command continues.
+// It never blocks, so p need not be the running process.
+func (p *Process) Assume(what string) {
+	if p.session.assumed == "" {
+		p.session.assumed = fmt.Sprintf("%.200s", what)
+	}
+}
+
+// AssumeUnset records that the process has looked for a variable, which an unknown image may set.
+func (p *Process) AssumeUnset(name string) {
+	if p.Container.UnknownImage && p.session.assumed == "" {
+		p.Assume("the image's variable " + name)
+	}
+}
+
 func (p *Process) abandon(err *NotSimulatedError) int {
 	c := p.Container
 	r := p.rescuer

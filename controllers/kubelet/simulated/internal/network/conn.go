@@ -1,6 +1,7 @@
 package network
 
 import (
+	"errors"
 	"net/http"
 	"net/netip"
 	"time"
@@ -19,6 +20,7 @@ type Conn struct {
 	Probe bool
 
 	network  *Network
+	dialer   *kernel.Process // at the client's end, if a program in a pod opened the connection
 	listener *Listener
 	peer     *Conn
 	in       *kernel.Pipe
@@ -45,7 +47,7 @@ func (n *Network) open(source netip.Addr, to netip.AddrPort, l *Listener, hosts 
 	if l == nil {
 		return nil, refusal(to.Port(), hosts)
 	}
-	if l.Fallback && !l.Described && l.owner != nil {
+	if l.isGuess() {
 		anyPort := l.Addr.Port() == 0
 		l.owner.Guess(imagemodel.Guess{Kind: imagemodel.GuessedOpenPort, Port: to.Port(), AnyPort: anyPort}, "")
 	}
@@ -90,11 +92,44 @@ func (c *Conn) Write(b []byte) (int, error) {
 
 // delay makes the client wait for d before it sees what is written next.
 func (c *Conn) delay(d time.Duration) {
+	c.origin().readableAt = c.network.kernel.Monotonic().Add(d)
+}
+
+// origin returns the client's end of a connection that a server has accepted, past any proxies.
+func (c *Conn) origin() *Conn {
 	client := c.peer
 	for client.relayTo != nil {
 		client = client.relayTo
 	}
-	client.readableAt = c.network.kernel.Monotonic().Add(d)
+	return client
+}
+
+// Assume calls Process.Assume for the client of a connection that a server has accepted.
+func (c *Conn) Assume(what string) {
+	if p := c.origin().dialer; p != nil {
+		p.Assume(what)
+	}
+}
+
+// guessedPort describes the result of an attempt to connect if a placeholder decided it. Otherwise it returns "".
+func guessedPort(conn *Conn, err error) string {
+	if refused, ok := errors.AsType[guessedRefusal](err); ok {
+		return "the server of pod " + refused.pod
+	}
+	if err == nil && conn.listener.isGuess() {
+		return "the server of pod " + HostOf(conn.listener.owner).Name
+	}
+	return ""
+}
+
+// relay makes conn, if there is one, a proxy's connection on behalf of the request.
+func (r *Request) relay(conn *Conn, err error) {
+	if what := guessedPort(conn, err); what != "" {
+		r.Conn.Assume(what)
+	}
+	if err == nil {
+		conn.relayTo = r.Conn.peer
+	}
 }
 
 // CloseWrite makes the peer read io.EOF after the remaining data.

@@ -36,6 +36,12 @@ func Dial(p *kernel.Process, to netip.AddrPort, deadline kernel.Instant) (*Conn,
 			p.Sleep(min(backoff, deadline.Sub(p.Monotonic())))
 			backoff *= 2
 		default:
+			if what := guessedPort(conn, err); what != "" {
+				p.Assume(what)
+			}
+			if err == nil {
+				conn.dialer = p
+			}
 			return conn, err
 		}
 	}

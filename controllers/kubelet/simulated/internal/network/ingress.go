@@ -49,6 +49,7 @@ func (n *Network) serveIngress(r *Request) Response {
 		return response
 	}
 	conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), d.Endpoint)
+	r.relay(conn, err)
 	if err != nil {
 		response := backendError(err, ingressDialTimeout)
 		failed(response.Status, "the proxy could not connect to port %d of Service %s's pod",
@@ -56,7 +57,6 @@ func (n *Network) serveIngress(r *Request) Response {
 		return response
 	}
 	conn.Timeout = ingressReadTimeout
-	conn.relayTo = r.Conn.peer
 	reply, err := conn.RoundTrip(forwarded(r, &d))
 	if err != nil {
 		conn.Close()

@@ -79,6 +79,9 @@ func (l *Listener) Close() {
 // Owner returns the process that opened the socket.
 func (l *Listener) Owner() *kernel.Process { return l.owner }
 
+// isGuess reports whether the real server might not have the socket.
+func (l *Listener) isGuess() bool { return l.Fallback && !l.Described && l.owner != nil }
+
 func (l *Listener) matches(to netip.AddrPort) bool {
 	anyPort := l.Fallback && l.Addr.Port() == 0
 	portMatches := anyPort || l.Addr.Port() == to.Port()
@@ -109,6 +112,7 @@ func findListener(to netip.AddrPort, hosts ...*Host) (fallback *Listener) {
 type guessedRefusal struct {
 	pod  string
 	port uint16
+	hint bool // whether the client shows the explanation
 }
 
 func (guessedRefusal) Error() string { return ErrRefused.Error() }
@@ -133,9 +137,7 @@ func refusal(port uint16, hosts []*Host) error {
 			continue
 		}
 		h.listeners[i].owner.Guess(imagemodel.Guess{Kind: imagemodel.GuessedClosedPort, Port: port}, "")
-		if h.Hints() {
-			return guessedRefusal{h.Name, port}
-		}
+		return guessedRefusal{h.Name, port, h.Hints()}
 	}
 	return ErrRefused
 }

@@ -30,7 +30,7 @@ func (e dialError) Unwrap() error { return e.err }
 
 func (e dialError) Error() string {
 	text := fmt.Sprintf("dial tcp %s: connect: %s", e.to, strings.ToLower(e.err.Error()))
-	if guess, ok := errors.AsType[guessedRefusal](e.err); ok {
+	if guess, ok := errors.AsType[guessedRefusal](e.err); ok && guess.hint {
 		text += " (" + guess.explanation() + ")"
 	}
 	return text

@@ -12,10 +12,10 @@ func (h *Host) Relay(r *Request, to netip.AddrPort) (*Conn, error) {
 		h.Changed()
 	}
 	conn, err := h.route(to)()
+	r.relay(conn, err)
 	if err != nil {
 		return nil, err
 	}
-	conn.relayTo = r.Conn.peer
 	conn.peer.Probe = r.Conn.Probe
 	return conn, nil
 }

@@ -184,7 +184,7 @@ func AnswerError(answer netmodel.Answer) error {
 
 // Explain returns a line for a failure that a real cluster might not have had, or "".
 func Explain(target string, err error) string {
-	if guess, ok := errors.AsType[guessedRefusal](err); ok {
+	if guess, ok := errors.AsType[guessedRefusal](err); ok && guess.hint {
 		return guess.explanation() + "\n"
 	}
 	switch {

@@ -165,6 +165,7 @@ func guessResponse(p *kernel.Process, r *network.Request, what string) network.R
 	p.Guess(imagemodel.Guess{
 		Kind: imagemodel.GuessedResponse, Port: r.Conn.Local.Port(), Path: r.URL.Path, Probe: r.Conn.Probe,
 	}, what)
+	r.Conn.Assume("the response of pod " + network.HostOf(p).Name)
 	return textf("%s\nkuberow: this is a simulated response; the container's own server is not running\n",
 		network.HostOf(p).Name)
 }

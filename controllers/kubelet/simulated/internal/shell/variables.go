@@ -196,6 +196,9 @@ func (s *shell) parameter(name string) (value string, set bool) {
 	if n, err := strconv.Atoi(name); err == nil && n >= 1 && n <= len(s.params) {
 		return s.params[n-1], true
 	}
+	if name != "IFS" && syntax.ValidName(name) { // a shell does not inherit IFS
+		s.p.AssumeUnset(name)
+	}
 	return "", false
 }
 
