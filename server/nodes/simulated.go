@@ -166,9 +166,14 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		config.MaxScratchBytes = podstore.MaxVolumeBytes // a hub limits the size of saved work
 	}
 	isGrading := s.config.Exercise && s.config.Mode == settings.Deterministic
-	mayRestart := !s.config.Ephemeral && !isGrading
-	if mayRestart && s.config.Mode != settings.Replicated { // another leader would have other files
-		config.ScratchFile = filepath.Join(s.config.DataDir, "container-files.json")
+	keepsFiles := !s.config.Ephemeral && !isGrading
+	if keepsFiles && s.config.Mode == settings.Replicated {
+		if keepsFiles, err = takeScratchFile(s.config.DataDir); err != nil {
+			t.Log.Warn("failed to take over the files of simulated containers", "error", err)
+		}
+	}
+	if keepsFiles {
+		config.ScratchFile = filepath.Join(s.config.DataDir, scratchFile)
 	}
 	if s.config.Mode == settings.Deterministic { // its clock does not move while the machine sleeps
 		return simulated.Open(ctx, config)

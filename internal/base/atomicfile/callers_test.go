@@ -24,6 +24,7 @@ var otherRenames = map[string]string{
 	"internal/base/dbfile/copy.go":              "publishes a database, and must never replace one",
 	"internal/base/program/program.go":          "replaces links to a running program",
 	"server/localmembers/localmembers.go":       "moves a database that SQLite wrote",
+	"server/nodes/scratch.go":                   "moves a synced file to the new leader's directory",
 	"internal/tools/":                           "build tools",
 	"walkthrough/inspect/gitexport/checkout.go": "stays inside an os.Root, and keeps its temporary file in .git",
 	"walkthrough/classroom/lab/folder.go":       "moves the student's files aside",
