@@ -35,7 +35,14 @@ func TestAGraderFindsTheLabsOwnSecretsInMessages(t *testing.T) {
 		must(t, typeLine(t.Context(), d, line))
 	}
 	settled := func(context.Context, int64) (bool, error) { return true, nil }
-	file, _, err := handIn(t.Context(), filepath.Join(d.Dir(), ".kuberow"), t.TempDir(), settled)
+	dataDir := filepath.Join(d.Dir(), ".kuberow")
+	must(t, os.Remove(filepath.Join(dataDir, givenFile))) // as in an attempt of dc085d83
+	_, _, err = handIn(t.Context(), dataDir, t.TempDir(), settled)
+	if err == nil || !strings.Contains(err.Error(), "resume the lab") {
+		t.Fatalf("without the given text: got %v", err)
+	}
+	must(t, l.writeFiles(t.Context(), d))
+	file, _, err := handIn(t.Context(), dataDir, t.TempDir(), settled)
 	must(t, err)
 	if strings.Contains(string(unpacked(t, file)), "from-student") {
 		t.Error("the submission has the student's own password")

@@ -73,6 +73,9 @@ func handIn(
 			typed = typed[1:]
 		}
 	}
+	if err := checkGiven(ctx, db, dir); err != nil {
+		return "", 0, err
+	}
 	name = filepath.Join(into, submission.Slug(whose.Student)+submission.Suffix)
 	if err := submission.WriteFile(ctx, files, name, Given(dir)); err != nil {
 		return "", 0, err

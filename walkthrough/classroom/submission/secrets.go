@@ -1,8 +1,10 @@
 package submission
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
@@ -26,10 +28,23 @@ func readKnown(ctx context.Context, db sqlx.QueryerContext, given []string) (*re
 	}
 	hidden := 0
 	return redact.ReadKnownFunc(ctx, db, func(value string, revision int64) string {
-		if text != "" && (revision <= setup || strings.Contains(text, value)) {
+		if len(given) > 0 && (revision <= setup || strings.Contains(text, value)) {
 			return ""
 		}
 		hidden++
 		return fmt.Sprintf("(hidden %d)", hidden)
 	})
+}
+
+// HidesMessages reports whether a lab's submission would hide a value in a message, if nothing was given to the student.
+func HidesMessages(ctx context.Context, db sqlx.QueryerContext) (bool, error) {
+	known, err := readKnown(ctx, db, []string{""})
+	if err != nil || known == nil {
+		return false, err
+	}
+	var values [][]byte
+	if err := sqlx.SelectContext(ctx, db, &values, `SELECT value FROM kv WHERE value IS NOT NULL`); err != nil {
+		return false, fmt.Errorf("read the messages: %w", err)
+	}
+	return slices.ContainsFunc(values, func(value []byte) bool { return !bytes.Equal(known.Messages(value), value) }), nil
 }
