@@ -19,6 +19,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/classroom/internal/crashloop"
 	"kuberow/walkthrough/classroom/manifestgrade"
 	"kuberow/walkthrough/classroom/submission"
 	"kuberow/walkthrough/internal/gradeviews"
@@ -180,6 +181,11 @@ func (l *Lab) results(ctx context.Context, db *sqlx.DB, begin *start, v *verdict
 	if err := a.checkNames(ctx, db, begin); err != nil {
 		return nil, err
 	}
+	notes, err := crashloop.ClearReadiness(ctx, db)
+	if err != nil {
+		return nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
+	}
+	v.Handin.Notes = append(v.Handin.Notes, notes...)
 	results, doubt, err := a.judgeSubmitted(ctx, db)
 	if err != nil {
 		return nil, err
