@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/jmoiron/sqlx"
@@ -22,7 +23,10 @@ func (l *Lab) parseCriteria() (err error) {
 	if l.Criteria == nil {
 		return nil
 	}
-	options := criteria.Options{Manifests: l.Manifests, Namespace: l.Namespace, CheckCommand: checkCommand}
+	options := criteria.Options{
+		Manifests: l.Manifests, Namespace: l.Namespace, Names: slices.Collect(maps.Keys(l.Names)),
+		CheckCommand: checkCommand,
+	}
 	if l.criteria, err = criteria.Parse(l.files["lab.yaml"], options); err != nil {
 		return err
 	}
@@ -72,9 +76,9 @@ func (l *Lab) checkCriteria() []criteria.Criterion {
 	return nil
 }
 
-func (a *attempt) resultOf(c criteria.Criterion, seen criteria.Observation) Result {
+func (a *attempt) resultOf(c criteria.Criterion, seen ...criteria.Observation) Result {
 	r := Result{Criterion: c.Name, Hint: a.names.Replace(c.Hint)}
-	r.Passed, r.Seen, r.Details = criteria.Combine(seen)
+	r.Passed, r.Seen, r.Details = criteria.Combine(seen...)
 	r.setWorth(c.Points)
 	if title := a.names.Replace(c.Name); title != c.Name {
 		r.Title = title
@@ -88,13 +92,22 @@ func (a *attempt) resultOf(c criteria.Criterion, seen criteria.Observation) Resu
 // judgeSubmitted judges the criteria in a submitted cluster. doubt is the first [criteria.Outcome.Doubt].
 func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Result, doubt, err error) {
 	nowhere := func(*criteria.Object, criteria.Difference) manifests.Location { return manifests.Location{} }
+	session := criteria.NewSession(a.criteria)
 	for _, c := range a.criteria {
-		outcome, err := c.Expect.With(a.names.Replace).Judge(ctx, db)
+		if reason, isBlocked := session.Blocked(c); isBlocked {
+			results = append(results, a.resultOf(c, reason))
+			continue
+		}
+		outcomes, err := session.Judge(ctx, db, c, a.names.Replace)
 		if err != nil {
 			return nil, nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
 		}
-		results = append(results, a.resultOf(c, outcome.Observation(nowhere)))
-		doubt = cmp.Or(doubt, outcome.Doubt)
+		var seen []criteria.Observation
+		for _, outcome := range outcomes {
+			seen = append(seen, outcome.Observation(nowhere))
+			doubt = cmp.Or(doubt, outcome.Doubt)
+		}
+		results = append(results, a.resultOf(c, seen...))
 	}
 	return results, doubt, nil
 }

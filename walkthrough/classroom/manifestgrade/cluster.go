@@ -15,6 +15,7 @@ import (
 
 	"kuberow/internal/model/imagemodel"
 	"kuberow/server"
+	"kuberow/walkthrough/classroom/internal/criteria"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/classroom/submission"
@@ -47,6 +48,7 @@ type planTrial struct {
 	findings   []manifests.Finding
 	rejections []manifests.Rejection
 	applied    []manifests.Object
+	session    *criteria.Session
 	results    []Result
 	doubt      error // the first criteria.Outcome.Doubt
 
@@ -104,6 +106,7 @@ func (t *planTrial) play(ctx context.Context, l *Lab, finish func(*planTrial, *p
 	if err := t.settle(ctx, d); err != nil {
 		return err
 	}
+	t.session = criteria.NewSession(l.Criteria)
 	t.results = make([]Result, len(l.Criteria))
 	return l.WithFiles(d, func() error {
 		if err := t.runSteps(ctx, l, d); err != nil {

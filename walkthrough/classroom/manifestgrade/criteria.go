@@ -149,13 +149,15 @@ func (t *terms) addSQL(tokens []string) {
 }
 
 func (r *review) termsOf(result Result) (t terms) {
-	switch c := r.lab.criterionOf(result); {
-	case c == nil:
+	c := r.lab.criterionOf(result)
+	if c == nil {
 		t.addSQL(r.tokensOf(result))
-	case c.Expect != nil:
-		t.kinds = []string{c.Expect.Kind}
-		if name := c.Expect.Name(); name != "" {
-			t.refs = []objectRef{{c.Expect.Kind, name}}
+		return t
+	}
+	for _, e := range c.Expect.Expectations() {
+		t.kinds = append(t.kinds, e.Kind)
+		if name := e.Name(); name != "" {
+			t.refs = append(t.refs, objectRef{e.Kind, name})
 		}
 	}
 	return t
@@ -228,8 +230,8 @@ func (l *Lab) words() (words []string) {
 	}
 	for _, c := range l.Criteria {
 		text += " " + strings.Join(c.Run, " ")
-		if c.Expect != nil {
-			text += " " + c.Expect.Namespace()
+		for _, e := range c.Expect.Expectations() {
+			text += " " + e.Namespace()
 		}
 	}
 	for _, source := range l.Names {

@@ -11,6 +11,7 @@ import (
 
 	"kuberow/internal/base/fielddiff"
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/shellword"
 	"kuberow/walkthrough/classroom/internal/criteria"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/classroom/play"
@@ -23,28 +24,52 @@ func (t *planTrial) judgeCriteria(ctx context.Context, l *Lab, d *play.Desk, hid
 		if c.Hidden != hidden {
 			continue
 		}
-		var parts []criteria.Observation
-		first := len(t.steps)
-		for _, line := range c.Run {
-			if err := t.runStep(ctx, l, d, Step{Run: line}, c.Name); err != nil {
-				return fmt.Errorf("criterion %q: %w", c.Name, err)
-			}
-		}
-		if c.Run != nil {
-			parts = append(parts, t.observeCommands(c, t.steps[first:]))
-		}
-		if c.Expect != nil {
-			seen, err := t.observeObjects(ctx, l, d, c.Expect)
-			if err != nil {
-				return err
-			}
-			parts = append(parts, seen)
+		parts, err := t.observe(ctx, l, d, c)
+		if err != nil {
+			return err
 		}
 		r := Result{Criterion: c.Name, Points: c.Points, Hint: c.Hint}
 		r.Passed, r.Seen, r.Details = criteria.Combine(parts...)
 		t.results[i] = r
 	}
 	return nil
+}
+
+// observe runs a criterion's commands, and then compares the objects that it expects.
+func (t *planTrial) observe(
+	ctx context.Context, l *Lab, d *play.Desk, c criteria.Criterion,
+) (parts []criteria.Observation, err error) {
+	if reason, isBlocked := t.session.Blocked(c); isBlocked {
+		return []criteria.Observation{reason}, nil
+	}
+	first := len(t.steps)
+	for _, line := range c.Run {
+		words, _ := play.Words(line) // it was checked when the lab was loaded
+		for i, word := range words { // word by word, so that an object's name cannot add arguments
+			words[i] = t.session.Replace(word)
+		}
+		if err := t.runStep(ctx, l, d, Step{Run: shellword.Join(words)}, c.Name); err != nil {
+			return nil, fmt.Errorf("criterion %q: %w", c.Name, err)
+		}
+	}
+	if c.Run != nil {
+		parts = append(parts, t.observeCommands(c, t.steps[first:]))
+	}
+	if c.Expect == nil {
+		return parts, nil
+	}
+	names := l.Names.Choose("", d.Databases()...)
+	outcomes, err := t.session.Judge(ctx, d.Database(), c, func(text string) string {
+		return names.ReplaceContext(ctx, text)
+	})
+	if err := cmp.Or(names.Err(), err); err != nil {
+		return nil, err
+	}
+	for _, outcome := range outcomes {
+		t.doubt = cmp.Or(t.doubt, outcome.Doubt)
+		parts = append(parts, t.observeObject(outcome))
+	}
+	return parts, nil
 }
 
 // defaultedContainer is kubectl's note about its choice, whose names must not count as the command's output.
@@ -62,9 +87,10 @@ func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult)
 			problem = fmt.Sprintf("failed with status %d", s.Status)
 		case s.Status == 0 && mustFail:
 			problem = "succeeded, but should fail"
-		case isLast && !criteria.HasWords(output, c.Output):
-			problem = fmt.Sprintf("did not print %q", c.Output)
-		default:
+		case isLast:
+			problem = t.session.Output(c).Problem(output)
+		}
+		if problem == "" {
 			continue
 		}
 		heading := []criteria.Line{{Text: "`" + excerpt(s.quoted) + "` " + problem + ":"}}
@@ -101,22 +127,15 @@ func outputLines(output string) (lines []criteria.Line) {
 	return lines
 }
 
-func (t *planTrial) observeObjects(
-	ctx context.Context, l *Lab, d *play.Desk, e *criteria.Expectation,
-) (criteria.Observation, error) {
-	names := l.Names.Choose("", d.Databases()...)
-	e = e.With(func(text string) string { return names.ReplaceContext(ctx, text) })
-	outcome, err := e.Judge(ctx, d.Database())
-	if err := cmp.Or(names.Err(), err); err != nil {
-		return criteria.Observation{}, err
+func (t *planTrial) observeObject(outcome criteria.Outcome) criteria.Observation {
+	for _, e := range outcome.Wanted {
+		isFound := outcome.Object != nil && outcome.Object.Name == e.Name()
+		if rejected, found := t.rejected(e); found && !isFound {
+			line := criteria.Line{Place: rejected.Locate(nil, nil).Place, Text: rejected.Ref() + " was rejected."}
+			return criteria.Observation{Failed: true, Lines: []criteria.Line{line}}
+		}
 	}
-	t.doubt = cmp.Or(t.doubt, outcome.Doubt)
-	isFound := outcome.Object != nil && outcome.Object.Name == e.Name()
-	if rejected, found := t.rejected(e); found && !outcome.Passed && !isFound {
-		line := criteria.Line{Place: rejected.Locate(nil, nil).Place, Text: rejected.Ref() + " was rejected."}
-		return criteria.Observation{Failed: true, Lines: []criteria.Line{line}}, nil
-	}
-	return outcome.Observation(t.locate), nil
+	return outcome.Observation(t.locate)
 }
 
 // rejected returns the definition of an expected object that the server did not accept.

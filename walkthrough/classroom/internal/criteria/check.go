@@ -8,9 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	"kuberow/internal/base/fielddiff"
+	"kuberow/internal/base/screen"
 )
 
 // check returns an error if no value of a shape can match a node. It also turns the scalars of built-in string
@@ -19,12 +18,18 @@ func check(n *node, s shape, at fielddiff.Path) error {
 	switch {
 	case n.form == null || testsPresence(n, s):
 		return nil
+	case hasAnyOf(n, s):
+		return checkAnyOf(n, s, at)
+	case hasQuantifiers(n, s):
+		return checkQuantifiers(n, s, at)
 	case hasOperators(n) && s.isScalar():
 		return checkOperators(n, s, at)
 	case n.form == scalar:
 		return checkScalar(n, s, at)
 	case n.form == mapping && s.isScalar():
-		return n.errorf("%s must be %s, {present: true}, or the operators atLeast, atMost and matches", at, s.is)
+		return n.errorf("%s must be %s, {present: true}, or the operators atLeast, atMost, matches and anyOf", at, s.is)
+	case n.form == mapping && s.is == listType:
+		return n.errorf("%s must be a list, or the operators every, none, count and anyOf", at)
 	case s.is != anyType && (n.form == sequence) != (s.is == listType):
 		return n.errorf("%s must be %s", at, s.is)
 	}
@@ -52,7 +57,10 @@ func suggestField(key string, s shape) string {
 	if slices.Contains(scalarOperators, key) {
 		return "; an operator can only stand in place of a scalar"
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.fields())) {
+	if slices.Contains(quantifiers, key) {
+		return "; it can only stand in place of a list, or around an object, as in {count: 2, of: {kind: Pod}}"
+	}
+	for _, name := range append(slices.Sorted(maps.Keys(s.fields())), "anyOf") {
 		if isTypo(key, name) {
 			return "; did you mean " + name + "?"
 		}
@@ -65,7 +73,7 @@ func checkScalar(n *node, s shape, at fielddiff.Path) error {
 		n.value = n.text
 	}
 	if !fits(n.value, s.is) {
-		return n.errorf("%s must be %s, not %s", at, s.is, show(n.value, shape{}))
+		return n.errorf("%s must be %s, not %s%s", at, s.is, show(n.value, shape{}), whyNoAmount(n.value))
 	}
 	if s.is != stringType {
 		return nil
@@ -93,7 +101,7 @@ func fits(value any, t valueType) bool {
 		return isInteger || t == anyType || t == numberType || t == quantityType
 	case string:
 		_, notBase64 := base64.StdEncoding.DecodeString(value)
-		_, notQuantity := resource.ParseQuantity(value)
+		_, notQuantity := parseAmount(value)
 		isEncoded := t == base64Type && notBase64 == nil || t == quantityType && notQuantity == nil
 		return isEncoded || t == anyType || t == stringType || t == intOrStringType
 	}
@@ -114,7 +122,8 @@ func checkOperators(n *node, s shape, at fielddiff.Path) error {
 		isPercentage := strings.HasSuffix(operand.text, "%")
 		canBePercentage := s.is == intOrStringType || s.is == stringType
 		if !isAmount || s.is == boolType || s.is == base64Type || isPercentage && !canBePercentage {
-			return operand.errorf("%s is %s, which cannot be %s %s", at, s.is, operator, operand.text)
+			return operand.errorf("%s is %s, which cannot be %s %s%s",
+				at, s.is, operator, screen.Cut(operand.text, maxShown), whyNoAmount(operand.value))
 		}
 	}
 	if least := n.fields["atLeast"]; least != nil && n.fields["atMost"] != nil {

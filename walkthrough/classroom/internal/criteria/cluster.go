@@ -17,53 +17,65 @@ type Object struct {
 	Kind, Group, Namespace, Name string
 	Owner                        *Object
 
-	isOwn bool   // the student's work created or changed it
-	text  string // only for the expected kind, and for CRDs
+	isOwn   bool // the student's work created or changed it
+	text    string
+	decoded map[string]any // text, once it was needed
+}
+
+// A cluster is the objects that a database had at one revision.
+type cluster struct {
+	db       *sqlx.DB
+	revision int64
+	objects  []*Object
 }
 
 // String names the object as the graders' views do.
 func (o *Object) String() string { return o.Kind + " " + path.Join(o.Namespace, o.Name) }
 
-func (o *Object) fields() (fields map[string]any, err error) {
+func (o *Object) fields() (map[string]any, error) {
+	if o.decoded != nil {
+		return o.decoded, nil
+	}
 	decoder := json.NewDecoder(strings.NewReader(o.text))
 	decoder.UseNumber()
-	if err := decoder.Decode(&fields); err != nil {
+	if err := decoder.Decode(&o.decoded); err != nil {
 		return nil, fmt.Errorf("read %s: %w", o, err)
 	}
-	return fields, nil
+	return o.decoded, nil
 }
 
-// objectsSQL finds the objects that are not being deleted. ?1 is the expected kind. If ?2 is true, the student's
+// objectsSQL finds the objects that are not being deleted. ?1 includes Events. If ?2 is true, the student's
 // writes are the grader's, and those of other users come from the lab's own commands. A namespace that the grader
 // created before those writes is one that no manifest defines, so it does not count.
 //
 // An object is the student's if they wrote it, or if a controller created it without an owner, as with the claims of
-// a StatefulSet. Every namespace gets the two exceptions.
+// a StatefulSet. Every namespace gets the two exceptions. A write through SQL has the user system:admin.
 const objectsSQL = `
 	WITH writes AS (
-		SELECT kv.key, mod_revision AS revision, user NOT GLOB 'system:*' OR impersonator <> '' AS by_user, agent
+		SELECT kv.key, mod_revision AS revision, agent,
+			user NOT GLOB 'system:*' OR user = 'system:admin' OR impersonator <> '' AS by_user
 		FROM request JOIN kv ON mod_revision = revision WHERE revision > (SELECT revision FROM lab))
 	SELECT kind, api_group, o.namespace, o.name, uid,
 		coalesce(json ->> '$.metadata.ownerReferences[0].uid', '') AS owner,
-		iif(kind IN (?1, 'CustomResourceDefinition'), json, '') AS text,
+		json AS text,
 		EXISTS (SELECT * FROM writes WHERE key = o.key AND revision >= create_revision AND iif(by_user,
 			NOT ?2 OR agent = 'kuberow-grader',
 			revision = create_revision AND json -> '$.metadata.ownerReferences' IS NULL
 				AND (kind, o.name) NOT IN (VALUES ('ServiceAccount', 'default'), ('ConfigMap', 'kube-root-ca.crt'))
 		)) AS own
 	FROM all_objects AS o JOIN kv USING (id)
-	WHERE (resource <> 'events' OR ?1 = 'Event') AND kind IS NOT NULL AND json -> '$.metadata.deletionTimestamp' IS NULL
+	WHERE (resource <> 'events' OR ?1) AND kind IS NOT NULL AND json -> '$.metadata.deletionTimestamp' IS NULL
 		AND NOT (?2 AND kind = 'Namespace' AND create_revision < (SELECT revision FROM lab)
 			AND (SELECT agent FROM request WHERE revision = create_revision) IS 'kuberow-grader')
 	ORDER BY o.key`
 
-func (e *Expectation) readObjects(ctx context.Context, db sqlx.QueryerContext) ([]*Object, error) {
+func readObjects(ctx context.Context, db *sqlx.DB, withEvents, manifests bool) ([]*Object, error) {
 	var rows []struct {
 		Kind, Namespace, Name, UID, Owner, Text string
 		Group                                   string `db:"api_group"`
 		Own                                     bool
 	}
-	if err := sqlx.SelectContext(ctx, db, &rows, objectsSQL, e.Kind, e.options.Manifests); err != nil {
+	if err := sqlx.SelectContext(ctx, db, &rows, objectsSQL, withEvents, manifests); err != nil {
 		return nil, fmt.Errorf("read the cluster's objects: %w", err)
 	}
 	objects := make([]*Object, len(rows))

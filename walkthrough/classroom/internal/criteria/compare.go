@@ -32,6 +32,10 @@ func (c *comparison) add(other comparison) {
 	c.matches += other.matches
 }
 
+func (c comparison) isAsCloseAs(other comparison) bool {
+	return c.distance == other.distance && len(c.differences) == len(other.differences)
+}
+
 // byCloseness sorts the closest first.
 func byCloseness(a, b comparison) int {
 	return cmp.Or(a.distance-b.distance, len(a.differences)-len(b.differences), b.matches-a.matches)
@@ -50,6 +54,10 @@ func (c comparer) compare(want *node, s shape, got any, at fielddiff.Path) compa
 		ok = s.isUnset(got)
 	case testsPresence(want, s):
 		ok = want.fields["present"].value != s.isUnset(got)
+	case hasAnyOf(want, s):
+		return c.compareAnyOf(want, s, got, at)
+	case hasQuantifiers(want, s) && (isList || got == nil):
+		return c.compareQuantified(want, s.item(), items, at)
 	case hasOperators(want) && (s.isScalar() || s.is == anyType && !isMap):
 		ok = satisfies(got, want)
 	case want.form == scalar:
@@ -68,8 +76,24 @@ func (c comparer) compare(want *node, s shape, got any, at fielddiff.Path) compa
 	if ok {
 		return comparison{matches: 1}
 	}
-	text := fmt.Sprintf("%s is %s, expected %s", at, c.describe(got, want, s, at), describe(want, s))
-	return differs(Difference{at, got, !s.isUnset(got), text})
+	return differs(Difference{at, got, !s.isUnset(got), c.mismatch(want, s, got, at)})
+}
+
+func (c comparer) mismatch(want *node, s shape, got any, at fielddiff.Path) string {
+	found := c.describe(got, want, s, at)
+	expected := describe(want, s)
+	switch {
+	case c.isConfidential(at):
+	case isCut(found) && (want.form == scalar || want.form == sequence):
+		gotEnd, wantEnd := withoutCommonStart(got, want.decoded())
+		found = show(gotEnd, s)
+		expected = show(wantEnd, s)
+	case hasOperators(want) && want.fields["matches"] == nil:
+		expected += whyNoAmount(got)
+	case s.is == anyType && (hasOnlyQuantifiers(want) || want.fields["anyOf"] != nil):
+		expected += " (these are names of fields, because no schema gives the type)"
+	}
+	return fmt.Sprintf("%s is %s, expected %s", at, found, expected)
 }
 
 func differs(d Difference) comparison { return comparison{differences: []Difference{d}} }
@@ -102,9 +126,10 @@ func (c comparer) equalInOrder(wanted []*node, s shape, items []any) bool {
 // those that are left over.
 func (c comparer) compareItems(wanted []*node, s shape, items []any, at fielddiff.Path) (all comparison) {
 	table := make([][]comparison, len(wanted))
+	paths := itemPaths(at, items)
 	for w, want := range wanted {
 		for i, item := range items {
-			compared := c.compare(want, s, item, itemPath(at, i, uniqueName(items, i)))
+			compared := c.compare(want, s, item, paths[i])
 			compared.distance = nameDistance(want.at("name").literal(), nameOf(item))
 			table[w] = append(table[w], compared)
 		}
@@ -115,12 +140,12 @@ func (c comparer) compareItems(wanted []*node, s shape, items []any, at fielddif
 			all.add(table[w][i])
 			continue
 		}
-		text := fmt.Sprintf("%s is %s, which lacks %s", at, summarize(items, s), describe(want, s))
+		text := lacks(want, s, items, at)
 		if slices.ContainsFunc(table[w], comparison.ok) {
 			text = fmt.Sprintf("%s needs one more item that is %s", at, describe(want, s))
 		}
 		if spare := slices.Index(partners, unpaired); spare >= 0 && !slices.Contains(partners[spare+1:], unpaired) {
-			all.add(differs(Difference{itemPath(at, spare, uniqueName(items, spare)), items[spare], true, text}))
+			all.add(differs(Difference{paths[spare], items[spare], true, text}))
 		} else {
 			all.add(differs(Difference{at, items, true, text}))
 		}
@@ -179,14 +204,20 @@ func nameOf(item any) string {
 	return name
 }
 
-// uniqueName returns the name of an item, or "" if that does not identify it.
-func uniqueName(items []any, i int) string {
-	for j, other := range items {
-		if j != i && nameOf(other) == nameOf(items[i]) {
-			return ""
-		}
+// itemPaths identifies each item by its name if that is unique, and otherwise by its index.
+func itemPaths(at fielddiff.Path, items []any) (paths []fielddiff.Path) {
+	uses := map[string]int{}
+	for _, item := range items {
+		uses[nameOf(item)]++
 	}
-	return nameOf(items[i])
+	for i, item := range items {
+		name := nameOf(item)
+		if uses[name] > 1 {
+			name = ""
+		}
+		paths = append(paths, itemPath(at, i, name))
+	}
+	return paths
 }
 
 func fieldPath(at fielddiff.Path, name string) fielddiff.Path {
@@ -198,14 +229,18 @@ func itemPath(at fielddiff.Path, index int, name string) fielddiff.Path {
 	return append(slices.Clip(at), fielddiff.Step{Item: item})
 }
 
-// describe returns the words for a stored value. Feedback ends up in gradebooks and on GitHub, so it never quotes a
-// Secret, or the annotation in which kubectl copies one.
+// isConfidential reports whether a field is a Secret's data, or the annotation in which kubectl copies it.
+// Feedback ends up in gradebooks and on GitHub, so it never quotes these.
+func (c comparer) isConfidential(at fielddiff.Path) bool {
+	return c.isSecret && (len(at) == 0 || at[0].Name == "data" || len(at) > 1 && at[1].Name == "annotations")
+}
+
+// describe returns the words for a stored value.
 func (c comparer) describe(got any, want *node, s shape, at fielddiff.Path) string {
-	isConfidential := at[0].Name == "data" || len(at) > 1 && at[1].Name == "annotations"
 	switch {
 	case got == nil || s.isUnset(got) && s.is != boolType && s.is != integerType:
 		return "not set"
-	case !c.isSecret || !isConfidential:
+	case !c.isConfidential(at):
 		return show(got, s)
 	case want.form != scalar:
 		return "set"

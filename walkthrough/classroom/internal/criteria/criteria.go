@@ -1,31 +1,31 @@
 // Package criteria reads the criteria of a lab.yaml, and compares what they expect with a cluster.
 //
-// An expectation is part of an object (expect.go). The kind's Go type, or its CRD, gives each field a shape (shape.go).
-// The shape decides which expectations can never match (check.go), and how values are compared (compare.go).
-// If no object matches, the result is the closest one, with its differences (judge.go).
-// A grader turns them into feedback (observation.go).
+// A condition combines and counts expectations (condition.go), each of which is part of an object (expect.go).
+// The kind's Go type, or its CRD, gives each field a shape (shape.go). The shape decides which words are operators,
+// which expectations can never match (check.go), and how values are compared (compare.go).
+// A session judges the criteria in order (session.go). If no object matches, the outcome is the closest one, with its
+// differences (judge.go). A grader turns them into feedback (observation.go).
 package criteria
 
 import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 )
 
 // A Criterion is one entry of criteria. Its JSON form can be parsed again.
 type Criterion struct {
-	Name   string       `json:"name"`
-	Points float64      `json:"points"`
-	Hint   string       `json:"hint,omitempty"`
-	Hidden bool         `json:"hidden,omitempty"`
-	Expect *Expectation `json:"expect,omitempty"`
-	Run    []string     `json:"run,omitempty"`
-	Output string       `json:"output,omitempty"`
-	Fails  bool         `json:"fails,omitempty"`
+	Name   string     `json:"name"`
+	Points float64    `json:"points"`
+	Hint   string     `json:"hint,omitempty"`
+	Hidden bool       `json:"hidden,omitempty"`
+	Expect *Condition `json:"expect,omitempty"`
+	As     string     `json:"as,omitempty"`
+	Run    []string   `json:"run,omitempty"`
+	Output Output     `json:"output,omitzero"`
+	Fails  bool       `json:"fails,omitempty"`
+
+	uses []string // the words that earlier criteria have under as
 }
 
 // Options describe the lab.
@@ -35,6 +35,8 @@ type Options struct {
 	Manifests bool
 	// Namespace is that of an expectation which has a name but no namespace.
 	Namespace string
+	// Names are the words under names, which as cannot use again.
+	Names []string
 	// CheckCommand rejects a command that the lab cannot run.
 	CheckCommand func(line string) error
 }
@@ -53,21 +55,29 @@ func Parse(labYAML []byte, o Options) ([]Criterion, error) {
 	if entries.form != sequence {
 		return nil, entries.errorf("criteria must be a list, in which each entry starts with \"- name:\"")
 	}
+	if len(entries.items) > maxCriteria {
+		return nil, entries.items[maxCriteria].errorf("a lab can have at most %d criteria", maxCriteria)
+	}
 	var all []Criterion
+	isTaken := map[string]bool{}
 	for _, entry := range entries.items {
 		c, err := parseCriterion(entry, o)
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(all, func(earlier Criterion) bool { return earlier.Name == c.Name }) {
+		if isTaken[c.Name] {
 			return nil, entry.errorf("two criteria are named %q", c.Name)
 		}
+		isTaken[c.Name] = true
 		all = append(all, c)
 	}
-	return all, nil
+	return all, linkNames(all, entries.items)
 }
 
 func parseCriterion(entry *node, o Options) (c Criterion, err error) {
+	if err := checkLimits(entry); err != nil {
+		return c, err
+	}
 	for _, key := range entry.keys() {
 		if err := c.set(key, entry.fields[key], o); err != nil {
 			return c, err
@@ -78,10 +88,12 @@ func parseCriterion(entry *node, o Options) (c Criterion, err error) {
 		err = entry.errorf("a criterion needs a name and points")
 	case c.Expect == nil && c.Run == nil:
 		err = entry.errorf("%q needs expect or run", c.Name)
-	case c.Run == nil && (c.Output != "" || c.Fails):
+	case c.Run == nil && (c.Output.text != "" || c.Fails):
 		err = entry.errorf("%q has output or fails, which require run", c.Name)
-	case c.Fails && c.Output == "":
+	case c.Fails && c.Output.text == "":
 		err = entry.fields["fails"].errorf("fails requires output, because a mistyped command fails too")
+	case c.As != "" && !c.Expect.isOneObject():
+		err = entry.fields["as"].errorf("as requires an expect for one object, without a list, every, none or count")
 	}
 	return c, err
 }
@@ -93,7 +105,9 @@ func (c *Criterion) set(key string, n *node, o Options) (err error) {
 	case "hint":
 		c.Hint, err = n.asText(key)
 	case "output":
-		c.Output, err = n.asText(key)
+		c.Output, err = parseOutput(n)
+	case "as":
+		c.As, err = parseAs(n, o)
 	case "hidden":
 		c.Hidden, err = n.asBool(key)
 	case "fails":
@@ -103,9 +117,9 @@ func (c *Criterion) set(key string, n *node, o Options) (err error) {
 	case "run":
 		c.Run, err = parseCommands(n, o)
 	case "expect":
-		c.Expect, err = parseExpectation(n, o)
+		c.Expect, err = parseCondition(n, o)
 	default:
-		err = n.errorf("unknown field %q; expected name, points, hint, hidden, expect, run, output or fails", key)
+		err = n.errorf("unknown field %q; expected name, points, hint, hidden, expect, as, run, output or fails", key)
 	}
 	return err
 }
@@ -137,23 +151,4 @@ func parseCommands(n *node, o Options) (lines []string, err error) {
 		lines = append(lines, line)
 	}
 	return lines, nil
-}
-
-// HasWords reports whether output contains words that no letter or digit continues. Any white space equals any other.
-func HasWords(output, words string) bool {
-	output = strings.Join(strings.Fields(output), " ")
-	words = strings.Join(strings.Fields(words), " ")
-	for start := range len(output) {
-		after, found := strings.CutPrefix(output[start:], words)
-		if found && !joins(output[:start], words) && !joins(words, after) {
-			return true
-		}
-	}
-	return words == ""
-}
-
-// joins reports whether a word continues from one text into the next.
-func joins(left, right string) bool {
-	isInWord := func(r rune, _ int) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
-	return isInWord(utf8.DecodeLastRuneInString(left)) && isInWord(utf8.DecodeRuneInString(right))
 }

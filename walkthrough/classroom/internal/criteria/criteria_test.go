@@ -34,7 +34,7 @@ func TestMistakesAreRejectedWithTheirLine(t *testing.T) {
 		"expect: {kind: Route, apiVersion: v1}":                             "4: v1 has no kind Route",
 		"expect: {kind: Ingress, apiVersion: extensions/v1beta1}":           "4: the kind Ingress is stored as networking",
 		"expect: {kind: TokenReview}":                                       "4: the kind TokenReview is never stored",
-		"expect: [{kind: Pod}]":                                             "4: expect must be part of one object",
+		"expect: []":                                                        "4: expect must be part of an object",
 		"expect: {kind: Node, metadata: {namespace: a}}":                    "4: the kind Node has no namespace",
 		"expect: {kind: Loaf, metadata: {label: {a: b}}}":                   "4: unknown field metadata.label",
 		"expect: {kind: Pod, metadata: {resourceVersion: '1'}}":             "4: metadata.resourceVersion cannot",
@@ -114,7 +114,7 @@ func differences(t *testing.T, kind, expected, stored string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := parsed[0].Expect
+	e := parsed[0].Expect.forms[0]
 	var texts []string
 	for _, d := range (comparer{e.isSecret()}).compare(e.pattern, e.shape(nil), fields, nil).differences {
 		texts = append(texts, d.Text)
@@ -204,18 +204,6 @@ func TestItemsMatchDistinctItems(t *testing.T) {
 		numbers, stored := list("%d,")
 		if got := differences(t, "Loaf", expected, stored); (got == "") != assignable(minimums, numbers) {
 			t.Errorf("%s against %s: got %q", expected, stored, got)
-		}
-	}
-}
-
-func TestHasWords(t *testing.T) {
-	for texts, want := range map[[2]string]bool{
-		{"no", "no"}: true, {"node not found", "no"}: false, {"8080 80/TCP", "80"}: true, {"8080", "80"}: false,
-		{"<h1>Open  for\nall</h1>", "Open for all"}: true, {"a/b", "/b"}: true, {"süß", "s"}: false, {"", ""}: true,
-		{"", "a"}: false,
-	} {
-		if HasWords(texts[0], texts[1]) != want {
-			t.Errorf("%q has %q: want %t", texts[0], texts[1], want)
 		}
 	}
 }

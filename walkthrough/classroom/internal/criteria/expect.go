@@ -2,7 +2,6 @@ package criteria
 
 import (
 	"cmp"
-	"encoding/json"
 	"reflect"
 	"slices"
 	"strings"
@@ -23,6 +22,8 @@ type Expectation struct {
 	group   string          // of a custom kind, it may be unknown
 	builtIn *kinds.Resource // nil for a custom kind
 	options Options
+
+	isClusterScoped bool // for a custom kind, it is set once the CRD is known
 }
 
 var builtInResources = sync.OnceValue(builtin.Resources)
@@ -30,7 +31,7 @@ var builtInResources = sync.OnceValue(builtin.Resources)
 func parseExpectation(n *node, o Options) (*Expectation, error) {
 	e := &Expectation{Kind: n.at("kind").literal(), pattern: n, options: o}
 	if e.Kind == "" {
-		return nil, n.errorf("expect must be part of one object, with its kind")
+		return nil, n.at("kind").errorf("kind must be the name of a kind, or {anyOf: [Deployment, StatefulSet]}")
 	}
 	if validation.IsDNS1035Label(strings.ToLower(e.Kind)) != nil { // the rule for a CRD's kind
 		return nil, n.at("kind").errorf("%+q cannot be the name of a kind", e.Kind)
@@ -60,6 +61,7 @@ func (e *Expectation) findKind() error {
 		if r.Kind == e.Kind {
 			e.builtIn = r
 			e.group = r.Group
+			e.isClusterScoped = !r.Namespaced
 			return e.checkStoredVersion()
 		}
 	}
@@ -89,30 +91,36 @@ func (e *Expectation) checkStoredVersion() error {
 // checkUnstored rejects the fields that are valid in a manifest, but that the grader never sees.
 func (e *Expectation) checkUnstored() error {
 	for _, key := range []string{"resourceVersion", "managedFields"} {
-		if n := e.pattern.at("metadata", key); n != nil {
-			return n.errorf("metadata.%s cannot be compared", key)
+		if found := e.pattern.inEachForm("metadata", key); found != nil {
+			return found[0].errorf("metadata.%s cannot be compared", key)
 		}
 	}
-	if n := e.pattern.at("metadata"); n != nil && len(n.fields) == 0 {
-		return n.errorf("metadata is never empty; leave it out to accept any name")
+	for _, n := range e.pattern.inEachForm("metadata") {
+		if len(n.fields) == 0 {
+			return n.errorf("metadata is never empty; leave it out to accept any name")
+		}
 	}
-	namespace := e.pattern.at("metadata", "namespace")
-	if namespace != nil && namespace.form != null && e.builtIn != nil && !e.builtIn.Namespaced {
-		return namespace.errorf("the kind %s has no namespace", e.Kind)
+	for _, namespace := range e.pattern.inEachForm("metadata", "namespace") {
+		if namespace.form != null && e.isClusterScoped {
+			return namespace.errorf("the kind %s has no namespace", e.Kind)
+		}
 	}
 	if !e.isSecret() {
 		return nil
 	}
-	if n := e.pattern.at("stringData"); n != nil {
-		return n.errorf("stringData is never stored; expect data, with values in base64")
+	if found := e.pattern.inEachForm("stringData"); found != nil {
+		return found[0].errorf("stringData is never stored; expect data, with values in base64")
 	}
-	data := cmp.Or(e.pattern.at("data"), &node{})
-	if e.options.Manifests || isPresence(data) {
-		return nil
-	}
-	for _, key := range data.keys() {
-		if n := data.fields[key]; n.form != null && !isPresence(n) {
-			return n.errorf("a submission has only hashes of a Secret's values; write %s: {present: true}", key)
+	for _, data := range e.pattern.inEachForm("data") {
+		if e.options.Manifests || isPresence(data) {
+			continue
+		}
+		for _, key := range data.keys() {
+			n := data.fields[key]
+			isOperator := key == "anyOf" && n.form == sequence
+			if n.form != null && !isPresence(n) && !isOperator {
+				return n.errorf("a submission has only hashes of a Secret's values; write %s: {present: true}", key)
+			}
 		}
 	}
 	return nil
@@ -136,26 +144,31 @@ func (e *Expectation) Name() string { return e.pattern.at("metadata", "name").li
 
 // Namespace returns the namespace of the expected object, or "" if it has none or several can match.
 func (e *Expectation) Namespace() string {
-	stated := e.pattern.at("metadata", "namespace")
-	if stated != nil || e.Name() == "" || e.builtIn != nil && !e.builtIn.Namespaced {
-		return stated.literal()
+	switch {
+	case e.isClusterScoped:
+		return ""
+	case e.Name() == "" || e.pattern.inEachForm("metadata", "namespace") != nil:
+		return e.pattern.at("metadata", "namespace").literal()
 	}
 	return cmp.Or(e.options.Namespace, "default")
 }
 
-// With returns a copy in which replace has changed each key and string.
-func (e *Expectation) With(replace func(string) string) *Expectation {
+// resolved returns a copy with the lab's names and those of named objects. An object's name implies its namespace.
+func (e *Expectation) resolved(replace func(string) string, objects named) *Expectation {
 	c := *e
-	c.pattern = e.pattern.replaced(replace)
+	if o := objects[e.Name()]; o != nil {
+		c.options.Namespace = cmp.Or(o.Namespace, e.options.Namespace)
+	}
+	c.pattern = e.pattern.replaced(func(text string, isPattern bool) string {
+		return objects.replace(replace(text), isPattern)
+	}, false)
 	return &c
 }
 
-// MarshalJSON implements json.Marshaler.
-func (e *Expectation) MarshalJSON() ([]byte, error) { return json.Marshal(e.pattern.decoded()) }
-
 // isTypo reports whether two words differ only in case, and in at most one edit for every five letters.
 func isTypo(a, b string) bool {
-	return editDistance(strings.ToLower(a), strings.ToLower(b)) <= max(len(a), len(b))/5
+	longest := max(len(a), len(b))
+	return longest <= maxName && editDistance(strings.ToLower(a), strings.ToLower(b)) <= longest/5
 }
 
 // editDistance counts insertions, deletions, replacements and swaps of adjacent bytes.

@@ -1,34 +1,35 @@
 package criteria
 
 import (
-	"context"
+	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
-
-	"github.com/jmoiron/sqlx"
 
 	"kuberow/api/encryption"
 )
 
-// An Outcome is the result of an expectation.
-type Outcome struct {
-	Passed  bool
-	Summary string // a sentence, which ends with a colon if differences follow
-
-	Object      *Object // the one that matches or is closest; nil if there is none
-	Differences []Difference
-
-	// Doubt is set if the kind is unknown, or if the student's own CRD lacks an expected field.
-	// For a right answer, that is a mistake in the lab.
-	Doubt error
+// A judge compares conditions with one state of a cluster.
+type judge struct {
+	*cluster
+	replace func(string) string // puts in the lab's names
+	named   named
 }
 
-// A candidate is an object of the expected kind.
+// A search has the objects that can match some forms, or may have been meant to.
+type search struct {
+	*cluster
+	forms      []*Expectation
+	candidates []candidate // with the closest first
+	doubt      error       // of the first form that has one
+}
+
+// A candidate is an object of an expected kind, compared with the form that it is closest to.
 type candidate struct {
 	*Object
 	comparison
+	form  *Expectation
+	doubt error
 }
 
 // The distances of an object's name from the expected one.
@@ -39,27 +40,78 @@ const (
 	otherName
 )
 
-// Judge compares the expectation with a cluster. An error is the lab's or the grader's, never the student's.
-func (e *Expectation) Judge(ctx context.Context, db sqlx.QueryerContext) (Outcome, error) {
-	objects, err := e.readObjects(ctx, db)
+func (j judge) condition(c *Condition) ([]Outcome, error) {
+	if c.forms == nil {
+		return j.combination(c)
+	}
+	found, err := j.search(c.forms)
 	if err != nil {
-		return Outcome{}, err
+		return nil, err
 	}
-	d, err := e.findDefinition(objects)
-	if err != nil {
-		return Outcome{}, err
+	switch c.quantifier {
+	case "every":
+		return found.every(), nil
+	case "none":
+		return found.none(), nil
+	case "count":
+		return found.counted(c.count), nil
 	}
-	doubt := e.checkCustom(d)
-	if doubt != nil && d != nil && !d.isStudents {
-		return Outcome{}, doubt
+	return []Outcome{found.some()}, nil
+}
+
+// combination judges every part, so that a mistake in the lab does not depend on which alternative a student chose.
+func (j judge) combination(c *Condition) ([]Outcome, error) {
+	var parts [][]Outcome
+	for _, part := range slices.Concat(c.all, c.anyOf) {
+		outcomes, err := j.condition(part)
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, outcomes)
 	}
-	candidates, err := e.candidates(objects, d)
-	if err != nil {
-		return Outcome{}, err
+	if c.all != nil {
+		return slices.Concat(parts...), nil
 	}
-	outcome := e.outcome(candidates, objects, d)
-	outcome.Doubt = doubt
-	return outcome, nil
+	if i := slices.IndexFunc(parts, passed); i >= 0 {
+		return parts[i], nil
+	}
+	var all []Outcome
+	for i, outcomes := range parts {
+		all = append(all, Outcome{Summary: fmt.Sprintf("Alternative %d of %d:", i+1, len(parts))})
+		all = append(all, outcomes...)
+	}
+	return all, nil
+}
+
+func (j judge) search(forms []*Expectation) (search, error) {
+	s := search{cluster: j.cluster}
+	for _, e := range forms {
+		e = e.resolved(j.replace, j.named)
+		d, err := e.findDefinition(j.objects)
+		if err != nil {
+			return s, err
+		}
+		doubt := e.checkCustom(d)
+		if doubt != nil && d != nil && !d.isStudents {
+			return s, doubt
+		}
+		e.isClusterScoped = e.isClusterScoped || d != nil && !d.namespaced
+		candidates, err := e.candidates(j.objects, d, doubt)
+		if err != nil {
+			return s, err
+		}
+		s.forms = append(s.forms, e)
+		s.candidates = append(s.candidates, candidates...)
+		s.doubt = cmp.Or(s.doubt, doubt)
+	}
+	slices.SortStableFunc(s.candidates, func(a, b candidate) int { return byCloseness(a.comparison, b.comparison) })
+	isListed := map[*Object]bool{}
+	s.candidates = slices.DeleteFunc(s.candidates, func(c candidate) bool {
+		isRepeated := isListed[c.Object]
+		isListed[c.Object] = true
+		return isRepeated
+	})
+	return s, nil
 }
 
 // checkCustom does what could not be done without the CRD, when the lab was loaded.
@@ -80,8 +132,8 @@ func (e *Expectation) checkCustom(d *definition) (err error) {
 	return nil
 }
 
-// candidates returns the objects that can match or may have been meant to, with the closest first.
-func (e *Expectation) candidates(objects []*Object, d *definition) (all []candidate, err error) {
+// candidates returns the objects that can match or may have been meant to.
+func (e *Expectation) candidates(objects []*Object, d *definition, doubt error) (all []candidate, err error) {
 	for _, o := range objects {
 		if !e.accepts(o.Kind, o.Group) {
 			continue
@@ -91,7 +143,7 @@ func (e *Expectation) candidates(objects []*Object, d *definition) (all []candid
 		if !counts {
 			continue
 		}
-		if distance == sameObject && e.pattern.at("data") != nil && encryption.ParseRow([]byte(o.text)) != nil {
+		if distance == sameObject && e.pattern.inEachForm("data") != nil && encryption.ParseRow([]byte(o.text)) != nil {
 			return nil, fmt.Errorf("the data of %s cannot be compared, because it is encrypted", o)
 		}
 		fields, err := o.fields()
@@ -100,18 +152,17 @@ func (e *Expectation) candidates(objects []*Object, d *definition) (all []candid
 		}
 		compared := comparer{e.isSecret()}.compare(e.patternFor(o), e.shape(d), fields, nil)
 		compared.distance = distance
-		all = append(all, candidate{o, compared})
+		all = append(all, candidate{o, compared, e, doubt})
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return byCloseness(a.comparison, b.comparison) })
 	return all, nil
 }
 
 // patternFor adds the namespace that the lab implies. It omits the version, which need not be the stored one.
 func (e *Expectation) patternFor(o *Object) *node {
-	pattern := e.pattern.replaced(func(text string) string { return text })
-	delete(pattern.fields, "apiVersion")
+	pattern := e.pattern.with("apiVersion", nil)
 	if namespace := e.Namespace(); namespace != "" && o.Namespace != "" {
-		pattern.at("metadata").fields["namespace"] = &node{form: scalar, text: namespace, value: namespace}
+		implied := &node{form: scalar, text: namespace, value: namespace}
+		return pattern.with("metadata", pattern.at("metadata").with("namespace", implied))
 	}
 	return pattern
 }
@@ -133,45 +184,4 @@ func nameDistance(want, got string) int {
 		return similarName
 	}
 	return otherName
-}
-
-func (e *Expectation) outcome(candidates []candidate, objects []*Object, d *definition) Outcome {
-	namespace := e.Namespace()
-	if d != nil && !d.namespaced {
-		namespace = ""
-	}
-	missing := "There is no " + e.Kind + " " + path.Join(namespace, e.Name())
-	if len(candidates) == 0 {
-		if e.Name() == "" {
-			missing = "Your work has no " + e.Kind
-		}
-		if i := slices.IndexFunc(objects, e.isMistakenKind); i >= 0 {
-			missing += ", but there is " + objects[i].String()
-		}
-		return Outcome{Summary: missing + "."}
-	}
-	best := candidates[0]
-	outcome := Outcome{Passed: best.ok(), Object: best.Object, Differences: best.differences}
-	switch {
-	case best.ok():
-		outcome.Summary = best.String()
-	case best.distance != sameObject:
-		outcome.Summary = missing + ". The closest is " + best.String() + ":"
-	case e.Name() == "" && len(candidates) > 1:
-		outcome.Summary = "No " + e.Kind + " matches. The closest is " + best.String() + ":"
-	default:
-		outcome.Summary = best.String() + " differs:"
-	}
-	return outcome
-}
-
-// alternativeKinds are those that students use in place of each other.
-var alternativeKinds = [][]string{
-	{"Pod", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "Job", "CronJob"},
-	{"ConfigMap", "Secret"}, {"Role", "ClusterRole"}, {"RoleBinding", "ClusterRoleBinding"},
-}
-
-func (e *Expectation) isMistakenKind(o *Object) bool {
-	hasBoth := func(kinds []string) bool { return slices.Contains(kinds, e.Kind) && slices.Contains(kinds, o.Kind) }
-	return o.isOwn && e.distanceOf(o) <= sameName && slices.ContainsFunc(alternativeKinds, hasBoth)
 }

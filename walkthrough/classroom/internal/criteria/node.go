@@ -164,18 +164,29 @@ func (n *node) decoded() any {
 	return n.value
 }
 
+// with returns a mapping in which one field is set, or removed if value is nil. It shares the other fields.
+func (n *node) with(key string, value *node) *node {
+	c := *n
+	c.fields = maps.Clone(n.fields)
+	c.fields[key] = value
+	if value == nil {
+		delete(c.fields, key)
+	}
+	return &c
+}
+
 // replaced returns a copy in which replace has changed each key and string.
-func (n *node) replaced(replace func(string) string) *node {
+func (n *node) replaced(replace func(text string, isPattern bool) string, isPattern bool) *node {
 	c := &node{form: n.form, line: n.line, text: n.text, value: n.value, fields: map[string]*node{}}
 	if text, isString := n.value.(string); isString {
-		c.text = replace(text)
+		c.text = replace(text, isPattern)
 		c.value = c.text
 	}
 	for _, item := range n.items {
-		c.items = append(c.items, item.replaced(replace))
+		c.items = append(c.items, item.replaced(replace, false))
 	}
 	for key, field := range n.fields {
-		c.fields[replace(key)] = field.replaced(replace)
+		c.fields[replace(key, false)] = field.replaced(replace, key == "matches")
 	}
 	return c
 }

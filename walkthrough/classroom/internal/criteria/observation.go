@@ -31,7 +31,7 @@ func (o Outcome) Observation(locate Locator) Observation {
 	seen := Observation{Failed: !o.Passed, Lines: []Line{{Text: o.Summary}}}
 	for _, d := range o.Differences[:min(len(o.Differences), MaxDifferences)] {
 		at := locate(o.Object, d)
-		if at.Omitted && d.IsSet && d.Path[0].Name != "status" {
+		if at.Omitted && d.IsSet && len(d.Path) > 0 && d.Path[0].Name != "status" {
 			d.Text += " (the manifest does not set it)"
 		}
 		seen.Lines = append(seen.Lines, Line{at.Place, d.Text})

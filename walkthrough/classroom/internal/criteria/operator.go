@@ -2,12 +2,16 @@ package criteria
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"kuberow/api/wire"
+	"kuberow/internal/base/lazyregexp"
 )
 
 // scalarOperators can stand in place of a scalar, alone or together. Elsewhere they are names of fields.
@@ -61,12 +65,34 @@ func satisfies(value any, operators *node) bool {
 	return true
 }
 
+// amountSyntax requires a digit, because Kubernetes reads a suffix alone, such as Mi, as zero.
+var amountSyntax = lazyregexp.New(`^[-+]?(\d+\.?\d*|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?\d+)?$`)
+
+var errNoAmount = errors.New("not a number or quantity")
+
+// parseAmount has the API's limits, because a huge exponent would take hours.
+func parseAmount(text string) (resource.Quantity, error) {
+	if !amountSyntax().MatchString(text) {
+		return resource.Quantity{}, errNoAmount
+	}
+	return wire.ParseQuantity(text)
+}
+
+// whyNoAmount returns a remark for a value that looks like an amount, but is past the limits.
+func whyNoAmount(value any) string {
+	_, err := parseAmount(strings.TrimSuffix(fmt.Sprint(value), "%"))
+	if err == nil || errors.Is(err, errNoAmount) {
+		return ""
+	}
+	return " (a quantity can have at most 5,000 digits, and an exponent of three digits)"
+}
+
 // compareAmounts compares two numbers or quantities, or two percentages.
 func compareAmounts(a, b any) (order int, comparable bool) {
 	textA, isPercentA := strings.CutSuffix(fmt.Sprint(a), "%")
 	textB, isPercentB := strings.CutSuffix(fmt.Sprint(b), "%")
-	amountA, errA := resource.ParseQuantity(textA)
-	amountB, errB := resource.ParseQuantity(textB)
+	amountA, errA := parseAmount(textA)
+	amountB, errB := parseAmount(textB)
 	if errA != nil || errB != nil || isPercentA != isPercentB {
 		return 0, false
 	}

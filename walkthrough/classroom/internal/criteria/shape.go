@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -100,22 +101,13 @@ func (s shape) isScalar() bool {
 	return !slices.Contains([]valueType{anyType, objectType, mapType, listType}, s.is)
 }
 
-// fields returns those that an object declares.
+// fields returns those that an object declares. The caller must not change the map.
 func (s shape) fields() map[string]shape {
+	if s.is == objectType && s.goType != nil {
+		return structFields(s.goType)
+	}
 	fields := map[string]shape{}
-	switch {
-	case s.is == objectType && s.goType != nil:
-		for f := range s.goType.Fields() {
-			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-			field := goShape(f.Type)
-			field.omitsZero = f.Type.Kind() != reflect.Pointer
-			if name == "" && f.Anonymous {
-				maps.Copy(fields, field.fields())
-			} else if name != "" && name != "-" {
-				fields[name] = field
-			}
-		}
-	case s.is == objectType:
+	if s.is == objectType {
 		for name, schema := range s.schema.Properties {
 			fields[name] = schemaShape(&schema)
 		}
@@ -125,6 +117,28 @@ func (s shape) fields() map[string]shape {
 		fields["kind"] = shape{}
 		fields["metadata"] = goShape(reflect.TypeFor[metav1.ObjectMeta]())
 	}
+	return fields
+}
+
+// knownStructs has the results of structFields, which each compared field needs.
+var knownStructs sync.Map
+
+func structFields(t reflect.Type) map[string]shape {
+	if known, found := knownStructs.Load(t); found {
+		return known.(map[string]shape)
+	}
+	fields := map[string]shape{}
+	for f := range t.Fields() {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		field := goShape(f.Type)
+		field.omitsZero = f.Type.Kind() != reflect.Pointer
+		if name == "" && f.Anonymous {
+			maps.Copy(fields, field.fields())
+		} else if name != "" && name != "-" {
+			fields[name] = field
+		}
+	}
+	knownStructs.Store(t, fields)
 	return fields
 }
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
-	"k8s.io/apimachinery/pkg/api/resource"
 
+	"kuberow/api/wire"
 	"kuberow/internal/base/fielddiff"
 )
 
@@ -62,8 +62,8 @@ func isOverridden(p place, stored any) bool {
 	if p.value == nil || p.value.Kind != yamlv3.ScalarNode {
 		return false
 	}
-	written, notWritten := resource.ParseQuantity(p.value.Value)
-	kept, notKept := resource.ParseQuantity(fmt.Sprint(stored))
+	written, notWritten := wire.ParseQuantity(p.value.Value)
+	kept, notKept := wire.ParseQuantity(fmt.Sprint(stored))
 	return notWritten != nil || notKept != nil || !written.Equal(kept)
 }
 
