@@ -8,13 +8,10 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/wire"
 	"kuberow/internal/base/clusterenv"
-	"kuberow/internal/base/screen"
 	"kuberow/server"
 	"kuberow/server/datadir"
 )
@@ -76,38 +73,11 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	if err != nil {
 		return err
 	}
-	var home *clusterenv.Home
-	if in, _ := c.InOrStdin().(*os.File); !screen.Of(in).Terminal || !isBareShell(command) {
-		commands := clusterenv.Commands{Lines: []string{clusterenv.Line(command)}}
-		if home, err = clusterenv.OpenHome(run.Env, commands, c.ErrOrStderr()); err != nil {
-			return err
-		}
-		defer home.Close()
-	}
 	cluster := clusterenv.Cluster{
 		Kubeconfig: filepath.Join(temporary, "kubeconfig"), DataDir: temporary,
 		CacheDir: filepath.Join(temporary, "cache"),
 	}
-	if run.Env, err = clusterenv.Build(run.Env, cluster, home); err != nil {
-		return err
-	}
-	home.Wrap(run)
-	exit, err := wire.Wait(ctx, run)
-	if err == nil && exit != 0 {
-		if advice := home.Advice(""); advice != "" {
-			fmt.Fprintln(c.ErrOrStderr(), advice)
-		}
-		return ExitStatus(exit)
-	}
-	return err
-}
-
-// isBareShell reports whether a command is a shell without a script, which on a terminal is interactive.
-func isBareShell(command []string) bool {
-	shells := strings.Fields("sh ash bash dash ksh zsh csh tcsh fish nu pwsh powershell cmd")
-	isOperand := func(word string) bool { return !strings.HasPrefix(word, "-") }
-	return slices.Contains(shells, strings.TrimSuffix(filepath.Base(command[0]), ".exe")) &&
-		!slices.ContainsFunc(command[1:], isOperand)
+	return runOnCopy(c, run, cluster, fmt.Sprint("at ", m.Revision))
 }
 
 func warnAboutImport(c *cobra.Command, dir string, m datadir.Moment, command []string) error {

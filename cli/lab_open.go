@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kuberow/golden/wire"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/inspect/webui"
@@ -77,14 +76,6 @@ func runOnSubmission(c *cobra.Command, d *play.Desk, command []string) error {
 	if err != nil {
 		return err
 	}
-	done, err := d.PrepareScript(run)
-	if err != nil {
-		return err
-	}
-	defer done()
-	status, err := wire.Wait(c.Context(), run)
-	if err == nil && status != 0 {
-		return ExitStatus(status)
-	}
-	return err
+	run.Env = d.Env()
+	return runOnCopy(c, run, d.Target(), "submission")
 }

@@ -102,7 +102,7 @@ func TestCommandsStayOnTheirCluster(t *testing.T) {
 
 	e2e.Serve(t, command("exec kuberow serve --container-runtime simulated --secure-port 0"))
 	stays := func(line string) {
-		for _, mode := range []string{"", "KUBEROW_HOME_MODE=links "} {
+		for _, mode := range []string{"", "KUBEROW_HOME_MODE=private "} {
 			out, err := command(mode + line).CombinedOutput()
 			if n := connections.Swap(0); err != nil || n > 0 {
 				t.Errorf("%s: %v, and %d connections to the decoy:\n%s", mode+line, err, n, out)

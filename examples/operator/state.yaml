@@ -1,5 +1,5 @@
 # The end state that kuberow test expects. Rewrite it with --update.
-format: 2
+format: 3
 configmaps/default/shop:
   data[index.html]: Closed
   metadata.ownerReferences[shop].apiVersion: example.com/v1

@@ -21,11 +21,13 @@ type reference struct {
 	watches      bool
 	locks        int
 	longestQuiet time.Duration // while the script ran
+	homeAdvice   string
 }
 
 func newReference(runs []*result) *reference {
 	first := runs[0]
 	ref := &reference{writes: first.writes, locks: first.locks, rejections: map[rejectionKind]bool{}}
+	ref.homeAdvice = first.homeAdvice
 	var states []state
 	var checkpoints [][]endstate.Checkpoint
 	for _, run := range runs {

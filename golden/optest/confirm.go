@@ -65,12 +65,6 @@ func (t *test) runClean(ctx context.Context) ([]*result, error) {
 		t.note("The script cleans up after itself, so the state is also compared before each cleanup.")
 		return t.runClean(ctx)
 	}
-	if t.overlapMaySpoilGolden(results) {
-		results[0].discard()
-		t.serial.Store(true)
-		t.note("Overlapping runs differ from " + t.Golden + ", so the test starts again with one run at a time.")
-		return t.runClean(ctx)
-	}
 	t.add(results[0])
 	if t.Keep != "" {
 		err = t.keep(results[0], "")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 
 	"kuberow/golden/internal/endstate"
 	"kuberow/internal/base/atomicfile"
@@ -14,13 +15,16 @@ import (
 // goldenHeader marks a golden file.
 const goldenHeader = "# The end state that kuberow test expects. Rewrite it with --update."
 
-// maxUnchecked limits the lines of the note about an older file.
-const maxUnchecked = 5
+// originalSuffix ends the name under which a conversion keeps the original.
+const originalSuffix = ".format1"
 
 func readGolden(path string) (*endstate.Golden, error) {
 	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("--golden: %s does not exist; add --update to create it", path)
+	}
+	if err == nil && len(text) == 0 {
+		return nil, fmt.Errorf("--golden: %s is empty; add --update to fill it", path)
 	}
 	var golden *endstate.Golden
 	if err == nil {
@@ -32,17 +36,30 @@ func readGolden(path string) (*endstate.Golden, error) {
 	return golden, nil
 }
 
-// hasPrivateHome reports whether the golden file is new, or has a format that needs no links to the user's files.
-// A test without a golden file may be an old one.
-func (o *Options) hasPrivateHome() bool {
+// validateGolden rejects a file that the test could not use, before anything runs.
+func (o *Options) validateGolden() error {
 	if o.Golden == "" {
-		return false
+		return nil
 	}
-	if golden, err := readGolden(o.Golden); err == nil && !golden.Legacy {
-		return !golden.LinkedHome
+	golden, err := readGolden(o.Golden)
+	isOld := err == nil && golden.FirstFormat
+	switch {
+	case isOld && o.Update:
+		return nil
+	case isOld:
+		return fmt.Errorf("--golden: %s has format 1, which lacks values that are now compared; "+
+			"run the test once with --update to check and convert it", o.Golden)
+	case !o.Update:
+		return err
 	}
-	text, _ := textfile.Read(o.Golden) // validate has accepted the file, so an error means that it is missing
-	return len(bytes.TrimSpace(text)) == 0 || !endstate.HasLinkedHome(text)
+	if err := replaceable(o.Golden, goldenHeader); err != nil {
+		return err
+	}
+	text, _ := textfile.Read(o.Golden)                              // it need not exist
+	if err != nil && len(text) > 0 && !endstate.NamesFormat(text) { // replacing it would skip the check of format 1
+		return fmt.Errorf("%w; repair the file, or delete it to record afresh", err)
+	}
+	return nil
 }
 
 func (t *test) goldenOf(ref *reference) *endstate.Golden {
@@ -58,40 +75,73 @@ func (t *test) checkGolden() error {
 		return nil
 	}
 	got := t.goldenOf(t.reference)
-	if t.Update {
-		return t.updateGolden(got)
-	}
 	want, err := readGolden(t.Golden)
 	if err != nil {
+		if t.Update { // validateGolden has allowed replacing it
+			return t.writeGolden(got)
+		}
 		return err
 	}
-	differences, unknown := want.Compare(got)
-	res := &result{fault: fault{kind: "golden"}, details: t.relevant(differences)}
-	if len(res.details) > 0 {
-		res.problem = "the end state differs from " + t.Golden
-	}
-	t.add(res)
-	if lines := t.relevant(unknown); len(lines) > 0 {
-		t.note(fmt.Sprintf("%s has an older format, so %s could not be checked:\n%s"+
-			"Run the test once with --update, and review the changes to the file.",
-			t.Golden, plural(len(lines), "value"), indent(lines, maxUnchecked)))
+	differences := t.relevant(want.Compare(got))
+	switch {
+	case want.FirstFormat && len(differences) > 0:
+		t.addGolden(differences, t.Golden+" was not converted, because the end state differs from it; "+
+			"to record afresh, delete the file and pass --update again")
+	case want.FirstFormat:
+		return t.convertGolden(got)
+	case !t.Update:
+		t.addGolden(differences, "the end state differs from "+t.Golden)
+	case len(differences) > 0: // a file that matches is left alone, because it may have comments and added wildcards
+		return t.writeGolden(got)
 	}
 	return nil
 }
 
-// updateGolden leaves a file that matches alone, because it may have comments and added wildcards.
-func (t *test) updateGolden(got *endstate.Golden) error {
-	if want, err := readGolden(t.Golden); err == nil && !want.Legacy {
-		if differences, _ := want.Compare(got); len(t.relevant(differences)) == 0 {
-			return nil
-		}
+// addGolden adds the result of the comparison, which has the problem if there are differences.
+func (t *test) addGolden(differences []string, problem string) {
+	res := &result{fault: fault{kind: "golden"}, details: differences}
+	if len(differences) > 0 {
+		res.problem = problem
+		t.noteHome()
 	}
-	got.LinkedHome = !t.privateHome
+	t.add(res)
+}
+
+// noteHome is for a state that may have changed because a command went on without a file.
+func (t *test) noteHome() {
+	if t.reference.homeAdvice != "" {
+		t.note(t.reference.homeAdvice)
+	}
+}
+
+// convertGolden keeps the original, and overwrites no other file to do so.
+func (t *test) convertGolden(got *endstate.Golden) error {
+	original, err := os.ReadFile(t.Golden)
+	if err != nil {
+		return err
+	}
+	path := t.Golden + originalSuffix
+	if _, err := os.Lstat(path); err == nil {
+		if kept, _ := os.ReadFile(path); !bytes.Equal(kept, original) {
+			return fmt.Errorf("convert %s: its original would replace %s; move that file away", t.Golden, path)
+		}
+	} else if err := replace(path, original); err != nil {
+		return err
+	}
+	if err := t.writeGolden(got); err != nil {
+		return err
+	}
+	t.note("It had format 1, so review the values that it has gained. The original is in " + path)
+	return nil
+}
+
+func (t *test) writeGolden(got *endstate.Golden) error {
 	text, err := got.Marshal()
 	if err == nil {
 		err = replace(t.Golden, append([]byte(goldenHeader+"\n"), text...))
 	}
 	if err == nil {
+		t.noteHome()
 		t.note("Updated " + t.Golden)
 	}
 	return err

@@ -106,18 +106,65 @@ func TestGoldenFileRoundTrip(t *testing.T) {
 	}
 }
 
-func TestOlderGoldenFileSaysHowToUpdateIt(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "state.yaml")
-	if err := os.WriteFile(path, []byte(goldenHeader+"\na/x:\n  spec.size: 1\n"), 0o600); err != nil {
+func writeFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const spec = `{"size": 1, "list": []}`
-	details, notes := checkGoldenFile(t, path, false, spec)
-	if len(details) > 0 || !strings.Contains(notes, "--update") {
-		t.Errorf("got %q and the notes %q", details, notes)
+}
+
+func hasText(path, want string) bool {
+	text, err := os.ReadFile(path)
+	return err == nil && string(text) == want
+}
+
+const firstFormat = goldenHeader + "\r\na/x:\r\n  spec.size: 1 # a note\r\n"
+
+func TestFirstFormatIsConvertedOnlyIfItHolds(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "state.yaml")
+	writeFile(t, path, firstFormat)
+	details, _ := checkGoldenFile(t, path, true, `{"size": 2}`)
+	if !slices.Equal(details, []string{"a/x spec.size: 2 instead of 1"}) || !hasText(path, firstFormat) {
+		t.Fatalf("a file that fails was changed, or got %q", details)
 	}
-	checkGoldenFile(t, path, true, spec)
-	if details, notes := checkGoldenFile(t, path, false, spec); len(details) > 0 || notes != "" {
-		t.Errorf("after --update: got %q and the notes %q", details, notes)
+	const spec = `{"size": 1, "list": []}`
+	_, notes := checkGoldenFile(t, path, true, spec)
+	if !hasText(path+".format1", firstFormat) {
+		t.Errorf("the original is not kept: %s", notes)
+	}
+	for spec, want := range map[string]int{spec: 0, `{"size": 1}`: 1} {
+		if details, _ := checkGoldenFile(t, path, false, spec); len(details) != want {
+			t.Errorf("after the conversion, %s got %q", spec, details)
+		}
+	}
+}
+
+func TestConversionOverwritesNoOtherFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "state.yaml")
+	writeFile(t, path, firstFormat)
+	writeFile(t, path+originalSuffix, "mine")
+	err := (&test{Options: Options{Golden: path}}).convertGolden(&endstate.Golden{})
+	if err == nil || !hasText(path, firstFormat) || !hasText(path+originalSuffix, "mine") {
+		t.Errorf("got %v, or a file was changed", err)
+	}
+}
+
+func TestWhichGoldenFilesCanBeUsed(t *testing.T) {
+	for name, c := range map[string]struct{ text, plain, update string }{
+		"format 1":        {firstFormat, "once with --update", ""},
+		"broken format 1": {firstFormat + "<<<<<<<", "state.yaml", "delete it to record afresh"},
+		"format 2":        {goldenHeader + "\nformat: 2\n", "", ""},
+		"broken format 3": {goldenHeader + "\nformat: 3\n<<<<<<<", "state.yaml", ""},
+		"empty":           {"", "is empty", ""},
+		"the user's":      {"echo mine", "state.yaml", "not written by kuberow"},
+	} {
+		path := filepath.Join(t.TempDir(), "state.yaml")
+		writeFile(t, path, c.text)
+		for update, want := range map[bool]string{false: c.plain, true: c.update} {
+			err := (&Options{Golden: path, Update: update}).validateGolden()
+			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				t.Errorf("%s, with Update %t: got %v, want %q", name, update, err, want)
+			}
+		}
 	}
 }

@@ -48,9 +48,6 @@ func (r *run) needed() []podns.Needed {
 			needed = append(needed, podns.Needed{Path: path})
 		}
 	}
-	if links := r.operatorHome.LinksDir(); links != "" && strings.Contains(r.current.command, "HOME") {
-		needed = append(needed, podns.Needed{Path: links})
-	}
 	if home := r.operatorHome.PrivateDir(); home != "" {
 		needed = append(needed, podns.Needed{Path: home, Writable: true})
 	}

@@ -56,7 +56,6 @@ type test struct {
 	reference      *reference     // from the first clean runs; nil until they end
 	cues           []endstate.Cue // of the script's cleanups; nil if it has none
 	kubeconfigTime time.Time      // when ./kubeconfig was last written before the test
-	privateHome    bool           // see hasPrivateHome
 	homeNotes      sync.Map       // the warnings about the commands' home directories that have been printed
 
 	// An operator that listens on a fixed port needs the lock exclusively.
@@ -76,7 +75,6 @@ func Test(ctx context.Context, o Options) (passed bool, err error) {
 	if err := t.validate(); err != nil {
 		return false, err
 	}
-	t.privateHome = t.hasPrivateHome()
 	if info, err := os.Stat("kubeconfig"); err == nil {
 		t.kubeconfigTime = info.ModTime()
 	}
@@ -121,14 +119,8 @@ func (o *Options) validate() error {
 			return err
 		}
 	}
-	if o.Update {
-		if err := replaceable(o.Golden, goldenHeader); err != nil {
-			return err
-		}
-	} else if o.Golden != "" {
-		if _, err := readGolden(o.Golden); err != nil {
-			return err
-		}
+	if err := o.validateGolden(); err != nil {
+		return err
 	}
 	if o.JUnit != "" {
 		return replaceable(o.JUnit, junitHeader)

@@ -12,17 +12,3 @@ func (t *test) overlapsOnlyInPods() bool {
 func (t *test) mayOverlap() bool {
 	return t.Parallel > 1 && !t.serial.Load() && t.confirmingAlone.Load() == 0
 }
-
-// overlapMaySpoilGolden reports whether overlapping clean runs differ from a golden file of the first format. The
-// release that wrote it had no pods.
-func (t *test) overlapMaySpoilGolden(clean []*result) bool {
-	if t.Golden == "" || !t.overlapsOnlyInPods() {
-		return false
-	}
-	want, err := readGolden(t.Golden)
-	if err != nil || !want.Legacy { // checkGolden reports an error
-		return false
-	}
-	differences, _ := want.Compare(t.goldenOf(newReference(clean)))
-	return len(t.relevant(differences)) > 0
-}

@@ -2,8 +2,6 @@ package optest
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -35,26 +33,5 @@ func TestOverlapInPodsCausesNoFinding(t *testing.T) {
 	}
 	if !test.mayOverlap() {
 		t.Error("later runs no longer overlap")
-	}
-}
-
-func TestOlderGoldenFileGetsRunsThatDoNotOverlap(t *testing.T) {
-	for file, overlaps := range map[string]bool{
-		"a/x: {minute: 1}": false, "a/x: {minute: 2}": true, "a/x: {minute: 3}": false,
-		"format: 2\na/x: {minute: 1}": true,
-	} {
-		test := movedForItsPort(t)
-		test.Golden = filepath.Join(t.TempDir(), "state.yaml")
-		if err := os.WriteFile(test.Golden, []byte(file), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		runs, err := test.runClean(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		alone := cannedRun(t, "1", fault{}, nil)
-		if got := len(compare(alone.state, runs[0].state)) > 0; got != overlaps {
-			t.Errorf("%q: the runs overlapped: %t, want %t", file, got, overlaps)
-		}
 	}
 }

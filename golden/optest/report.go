@@ -74,6 +74,7 @@ type result struct {
 	openWatches  map[string]int // at the end, by resource
 	locks        int
 	longestQuiet time.Duration
+	homeAdvice   string // names a file of the user's that the commands may have missed
 }
 
 func (res *result) lines() []string { return append([]string{res.problem}, res.details...) }

@@ -103,14 +103,14 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 	if err := os.CopyFS(config.DataDir, os.DirFS(filepath.Join(r.dir, "template"))); err != nil {
 		return nil, err
 	}
-	operators := clusterenv.Commands{Lines: []string{t.Operator, t.UpgradeFrom}, Private: t.privateHome}
+	operators := clusterenv.Commands{Lines: []string{t.Operator, t.UpgradeFrom}}
 	dir, _ := os.Getwd() // without it, tests only share a folder for their leftovers
 	operators.Test = fmt.Sprintf("%q %q %q", dir, t.Operator, t.Script)
 	if r.operatorHome, err = clusterenv.OpenHome(os.Environ(), operators, noteWriter{t}); err != nil {
 		return nil, err
 	}
 	defer r.operatorHome.Close()
-	script := clusterenv.Commands{Lines: []string{clusterenv.Line(t.Script)}, Private: t.privateHome}
+	script := clusterenv.Commands{Lines: []string{clusterenv.Line(t.Script)}}
 	script.Test = operators.Test
 	if r.scriptHome, err = clusterenv.OpenHome(os.Environ(), script, noteWriter{t}); err != nil {
 		return nil, err
@@ -136,6 +136,7 @@ func (t *test) run(ctx context.Context, f fault, b *baseline) (res *result, err 
 	if err := cmp.Or(context.Cause(ctx), err); err != nil {
 		return nil, err
 	}
+	r.result.homeAdvice = cmp.Or(r.operatorHome.Advice(""), r.scriptHome.Advice(""))
 	r.mu.Lock() // a request may have outlasted the shutdown
 	r.result.took = time.Since(began)
 	r.result.target = r.target

@@ -39,7 +39,6 @@ func (p *Replay) openShell(d *document, format int) (err error) {
 	commands := clusterenv.Commands{Dir: p.shell.Dir, Lines: d.commandLines()}
 	commands.Test, _ = filepath.Abs(d.path) // or else the commands identify it
 	if format >= recording.TerminalFormat {
-		commands.Private = true
 		if p.kubeconfig.endpoint, err = newEndpoint(p.Config); err != nil {
 			return err
 		}
@@ -53,7 +52,6 @@ func (p *Replay) openShell(d *document, format int) (err error) {
 	if p.shell.home, err = clusterenv.OpenHome(p.Env, commands, p.Out); err != nil {
 		return err
 	}
-	d.homeAdvice = cmp.Or(p.shell.home.Advice(""), d.homeAdvice)
 	if _, err := exec.LookPath("kubectl"); err != nil { // kuberow has one built in
 		if err := p.ownKubectl(); err != nil {
 			return err
@@ -77,6 +75,9 @@ func (p *Replay) closeShell() {
 	}
 	if p.kubeconfig.endpoint != nil {
 		p.kubeconfig.endpoint.close()
+	}
+	if p.shell.home != nil {
+		p.document.homeAdvice = cmp.Or(p.document.homeAdvice, p.shell.home.Advice(""))
 	}
 	p.shell.home.Close()
 	_ = os.RemoveAll(p.temp) // the verdict does not depend on it

@@ -97,15 +97,12 @@ func TestGoldenFileHasTheStateBeforeEachCleanup(t *testing.T) {
 	must(t, err)
 	saved, err := ParseGolden(text)
 	must(t, err)
-	differences, _ := saved.Compare(goldenWith(`{"size": 1}`))
+	differences := saved.Compare(goldenWith(`{"size": 1}`))
 	wantLines(t, differences)
-	differences, _ = saved.Compare(goldenWith(`{"size": 0}`))
+	differences = saved.Compare(goldenWith(`{"size": 0}`))
 	wantLines(t, differences, "pages/<namespace>/a size: 0 instead of 1 (before the cleanup)")
 
-	differences, unknown := (&Golden{Legacy: true}).Compare(goldenWith(`{"size": 1}`))
-	if len(differences) > 0 || len(unknown) == 0 {
-		t.Errorf("a legacy file has the differences %v, and does not know %v", differences, unknown)
-	}
+	wantLines(t, (&Golden{FirstFormat: true}).Compare(goldenWith(`{"size": 1}`))) // it has only the end state
 }
 
 func TestClaimInAnotherRandomNamespaceIsNotARecreation(t *testing.T) {

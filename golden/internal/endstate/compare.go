@@ -33,6 +33,13 @@ func Progress(before, after *Snapshot) []Difference {
 	})
 }
 
+var uuid = lazyregexp.New(`<uid of deleted [^>]*>+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+
+// blur replaces values by their looks.
+func blur(text string) string {
+	return timestamp().ReplaceAllString(uuid().ReplaceAllString(text, "<uid>"), anyTime)
+}
+
 // compare expects got to be aligned with want.
 func compare(want, got objects) (all []Difference) {
 	for _, name := range sortedKeys(want, got) {
@@ -109,9 +116,6 @@ func matches(want, got any) bool {
 		return true
 	case varies:
 		return got != nil && got != optional
-	}
-	if v, ok := got.(*inexact); ok {
-		return v.matches(want)
 	}
 	return want == got
 }

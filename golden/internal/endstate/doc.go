@@ -7,7 +7,7 @@
 //   - What the operator or the script chose at random. Only several clean runs show that (random.go).
 //
 // A Reference is what the clean runs have in common. A faulted run is compared with it (reference.go), and so is a
-// golden file (golden.go, and legacy.go for the first format). A restart is compared with the same run before the
+// golden file (golden.go, and convert.go for the first format). A restart is compared with the same run before the
 // restart (restart.go). If the script cleans up after itself, the same is done before each cleanup (cleanup.go).
 //
 // Where the clean runs differ, package varying finds what they still agree on. variation.go checks that in a faulted

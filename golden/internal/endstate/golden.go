@@ -15,10 +15,9 @@ import (
 )
 
 const (
-	formatKey = "format" // cannot be the name of an object, which has a slash
-	// Format 3 has the text of format 2. Its test gets no links to the user's home directory.
-	linkedFormat  = 2
+	formatKey     = "format" // cannot be the name of an object, which has a slash
 	currentFormat = 3
+	sameFormat    = 2           // has the same text, and so is read as the current one
 	deletedField  = "<deleted>" // the only field of an object of the setup that no longer exists
 )
 
@@ -26,9 +25,8 @@ const (
 type Golden struct {
 	objects objects
 	rules   map[place]rules
-	Legacy  bool // it has the first format; see legacy.go
-	// LinkedHome means that an earlier release created the file, so its test may rely on links to the user's files.
-	LinkedHome bool
+	// FirstFormat means that the file has no format line. It lacks values, and is only fit for the check in convert.go.
+	FirstFormat bool
 
 	// What it was made from, unless that is a file.
 	runs       []*Snapshot
@@ -94,16 +92,15 @@ func unstage(differences []Difference) []Difference {
 	return differences
 }
 
-// Compare returns how got differs from g, and what a legacy file has no information about. got must come from
-// [Reference.Golden].
-func (g *Golden) Compare(got *Golden) (differences, unknown []Difference) {
-	if g.Legacy {
-		differences, unknown = compareLegacy(g.objects, got)
+// Compare returns how got differs from g. got must come from [Reference.Golden].
+func (g *Golden) Compare(got *Golden) []Difference {
+	var differences []Difference
+	if g.FirstFormat {
+		differences = compareFirstFormat(g.objects, got)
 	} else {
-		differences = compare(g.objects, align(g.objects, got.objects))
-		differences = append(slices.DeleteFunc(differences, got.isOlderHash), g.brokenRules(got)...)
+		differences = append(compare(g.objects, align(g.objects, got.objects)), g.brokenRules(got)...)
 	}
-	return unstage(slices.DeleteFunc(differences, isNewerJobLabel)), unstage(unknown)
+	return unstage(slices.DeleteFunc(slices.DeleteFunc(differences, got.isOlderHash), isNewerJobLabel))
 }
 
 var generatedJobLabel = lazyregexp.New(
@@ -127,11 +124,7 @@ func (g *Golden) Marshal() ([]byte, error) {
 			}
 		}
 	}
-	format := currentFormat
-	if g.LinkedHome {
-		format = linkedFormat
-	}
-	text := fmt.Appendf(nil, "%s: %d\n", formatKey, format)
+	text := fmt.Appendf(nil, "%s: %d\n", formatKey, currentFormat)
 	if len(file) == 0 {
 		return text, nil
 	}
@@ -147,10 +140,10 @@ func (s symbol) MarshalJSON() ([]byte, error) {
 	return []byte(s), nil
 }
 
-var currentFormatLine = lazyregexp.New(fmt.Sprintf(`(?m)^%s: *["']?%d\b`, formatKey, currentFormat))
+var formatLine = lazyregexp.New(`(?m)^` + formatKey + `:`)
 
-// HasLinkedHome returns [Golden.LinkedHome] even for a text that does not parse, such as one with a merge conflict.
-func HasLinkedHome(text []byte) bool { return !currentFormatLine().Match(text) }
+// NamesFormat reports whether a text has a format line, even if it does not parse, as after a merge conflict.
+func NamesFormat(text []byte) bool { return formatLine().Match(text) }
 
 // ParseGolden reads a file of any format.
 func ParseGolden(text []byte) (*Golden, error) {
@@ -160,16 +153,15 @@ func ParseGolden(text []byte) (*Golden, error) {
 	}
 	format, hasFormat := raw[formatKey]
 	number := strings.Trim(string(format), `"`)
-	if hasFormat && number != fmt.Sprint(currentFormat) && number != fmt.Sprint(linkedFormat) {
+	if hasFormat && number != fmt.Sprint(currentFormat) && number != fmt.Sprint(sameFormat) {
 		return nil, fmt.Errorf("this release cannot read format %s; upgrade kuberow, or rewrite the file with --update",
 			format)
 	}
 	delete(raw, formatKey)
-	g := &Golden{objects: objects{}, rules: map[place]rules{}, Legacy: !hasFormat}
-	g.LinkedHome = number != fmt.Sprint(currentFormat)
+	g := &Golden{objects: objects{}, rules: map[place]rules{}, FirstFormat: !hasFormat}
 	for _, name := range slices.Sorted(maps.Keys(raw)) {
 		parsed, err := parseFields(raw[name])
-		if err == nil && !g.Legacy {
+		if err == nil && hasFormat {
 			err = g.takeRules(name, parsed)
 		}
 		if err != nil {

@@ -8,19 +8,19 @@ import (
 func TestGoldenFileRejectsARandomValue(t *testing.T) {
 	fixed := referenceOf(t, `operator a/x {"port": "8080"}`)
 	random := referenceOf(t, `operator a/x {"port": "$"}`)
-	differences, _ := savedGolden(t, fixed).Compare(goldenOf(random))
+	differences := savedGolden(t, fixed).Compare(goldenOf(random))
 	wantLines(t, differences, `a/x port: <varies> instead of "8080"`)
-	differences, _ = savedGolden(t, random).Compare(goldenOf(fixed))
+	differences = savedGolden(t, random).Compare(goldenOf(fixed))
 	wantLines(t, differences)
 
 	sometimes := NewReference([]*Snapshot{play(t, `operator a/x {"port": "8080"}`), play(t, `operator a/x {}`)})
-	differences, _ = savedGolden(t, random).Compare(goldenOf(sometimes))
+	differences = savedGolden(t, random).Compare(goldenOf(sometimes))
 	wantLines(t, differences, `a/x port: <optional> instead of <varies>`)
 }
 
 func TestGoldenFileNoticesADeletedObjectOfTheSetup(t *testing.T) {
 	deleting := referenceOf(t, `setup a/x {}`, `operator a/x`)
-	differences, _ := savedGolden(t, referenceOf(t, `setup a/x {}`)).Compare(goldenOf(deleting))
+	differences := savedGolden(t, referenceOf(t, `setup a/x {}`)).Compare(goldenOf(deleting))
 	wantLines(t, differences, "a/x: should not exist")
 }
 
@@ -43,7 +43,7 @@ func TestOnlyARuleNarrowsAWildcard(t *testing.T) {
 	for rule, want := range map[string]string{"": "", "v.<pattern>: <varies>": "empty"} {
 		golden, err := ParseGolden([]byte("format: 2\na/x:\n  v: <varies>\n  " + rule))
 		must(t, err)
-		differences, _ := golden.Compare(empty)
+		differences := golden.Compare(empty)
 		wantMention(t, rule, differences, want)
 	}
 }
@@ -60,7 +60,7 @@ func TestRulesApplyBeforeACleanup(t *testing.T) {
 	golden, err := ParseGolden(text)
 	must(t, err)
 	for second, want := range map[string]string{"$": "", "other$": "differs from that in a/x v (before the cleanup)"} {
-		differences, _ := golden.Compare(suite(second))
+		differences := golden.Compare(suite(second))
 		wantMention(t, second, differences, want)
 	}
 }
@@ -69,8 +69,8 @@ func TestGoldenFileMayLackTheGeneratedLabelsOfAJob(t *testing.T) {
 	got := goldenOf(referenceOf(t, `operator jobs/default/j {"metadata": {"labels": {"app": "a", "tier": "b",
 		"job-name": "j", "batch.kubernetes.io/controller-uid": "uid-1"}}}`))
 	saved := savedGolden(t, referenceOf(t, `operator jobs/default/j {"metadata": {"labels": {"app": "a"}}}`))
-	for _, saved.Legacy = range []bool{false, true} {
-		differences, _ := saved.Compare(got)
+	for _, saved.FirstFormat = range []bool{false, true} {
+		differences := saved.Compare(got)
 		wantLines(t, differences, `jobs/default/j metadata.labels.tier: "b" instead of unset`)
 	}
 }

@@ -174,7 +174,7 @@ func TestOneChangeIsNoticedAndNoiseIsNot(t *testing.T) {
 		ref := NewReference(runs(10, 0))
 		golden := savedGolden(t, ref)
 		differences := func(runs []*Snapshot) (fromRun, fromGolden []string) {
-			all, _ := golden.Compare(goldenOf(NewReference(runs)))
+			all := golden.Compare(goldenOf(NewReference(runs)))
 			return lines(ref.Differences(runs[0])), lines(all)
 		}
 		if fromRun, fromGolden := differences(runs(20, 0)); len(fromRun)+len(fromGolden) > 0 {

@@ -82,7 +82,7 @@ func TestPairsOfValues(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			ref := NewReference([]*Snapshot{playWith(t, c.a, c.writes...)})
 			other := playWith(t, c.b, c.writes...)
-			fromGolden, _ := savedGolden(t, ref).Compare(goldenOf(NewReference([]*Snapshot{other})))
+			fromGolden := savedGolden(t, ref).Compare(goldenOf(NewReference([]*Snapshot{other})))
 			fromRun := ref.Differences(other)
 			if (len(fromRun) > 0) != c.differ || (len(fromGolden) > 0) != c.differ {
 				t.Errorf("the run has the differences %q, and the golden file %q", lines(fromRun), lines(fromGolden))

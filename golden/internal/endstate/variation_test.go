@@ -118,7 +118,7 @@ func TestGeneratedPasswords(t *testing.T) {
 			context := fmt.Sprintf("seed %d: %s", seed, name)
 			changed := d.reference(t, c.steps)
 			wantMention(t, context, ref.Differences(changed.runs[0]), c.faulted)
-			differences, _ := golden.Compare(goldenOf(changed))
+			differences := golden.Compare(goldenOf(changed))
 			wantMention(t, context+" in a golden file", differences, c.golden)
 		}
 	}
@@ -185,7 +185,7 @@ func TestDisagreementsAreListedAndKeepTheirType(t *testing.T) {
 		"a/x id: {} instead of any string", `a/x n: "1" instead of any number`, "a/x ready: true instead of any string",
 	}
 	wantLines(t, ref.Differences(wrong.runs[0]), want...)
-	differences, _ := savedGolden(t, ref).Compare(goldenOf(wrong))
+	differences := savedGolden(t, ref).Compare(goldenOf(wrong))
 	wantLines(t, differences, want...)
 }
 
@@ -197,7 +197,7 @@ func TestWhatTheClusterPutsInASecret(t *testing.T) {
 			writeValue("secrets/n/kubeconfig", "token: "+token))
 	}
 	for author, want := range map[string]int{"server": 0, "operator": 2} {
-		differences, _ := savedGolden(t, test(author, "one")).Compare(goldenOf(test(author, "two")))
+		differences := savedGolden(t, test(author, "one")).Compare(goldenOf(test(author, "two")))
 		if len(differences) != want {
 			t.Errorf("a token from the %s: got %q", author, lines(differences))
 		}
@@ -208,7 +208,7 @@ func TestWhatTheClusterPutsInASecret(t *testing.T) {
 	service := []string{`server services/n/s {"spec": {"clusterIPs": ["10.96.0.7"]}}`}
 	for url, want := range map[string]string{"10.96.0.7:80": "", "10.96.0.7:81": "data.v"} {
 		writes := append(slices.Clone(service), writeValue("secrets/n/url", url))
-		differences, _ := older.Compare(goldenOf(referenceOf(t, writes...)))
+		differences := older.Compare(goldenOf(referenceOf(t, writes...)))
 		wantMention(t, url, differences, want)
 	}
 }

@@ -18,7 +18,7 @@ var otherRenames = map[string]string{
 	"docker/internal/agent/volume/logs.go":      "rotates logs, and stays inside an os.Root",
 	"test/":                                     "test tools",
 	"internal/base/atomicfile/":                 "the implementation",
-	"internal/base/clusterenv/":                 "moves a command's files home, and stays inside an os.Root",
+	"internal/base/clusterenv/":                 "replaces the private kubeconfig, and stays inside an os.Root",
 	"server/datadir/volumes.go":                 "moves a directory of synced archives",
 	"server/datadir/snapshot.go":                "moves a directory of synced keys",
 	"internal/base/dbfile/copy.go":              "publishes a database, and must never replace one",

@@ -15,6 +15,7 @@ package clusterenv
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -30,7 +31,7 @@ type Cluster struct {
 }
 
 // The names are exact, because scripts have variables of their own, such as KUBE_VERSION. KUBE_* is read by
-// Terraform's providers, K8S_AUTH_* by Ansible, and KUBERNETES_* by client libraries.
+// Terraform's providers, K8S_AUTH_* by Ansible, and KUBERNETES_* by client libraries. BASH_ENV names a startup file.
 var (
 	serverVariables = strings.Fields(`
 		HELM_KUBEAPISERVER HELM_KUBECAFILE HELM_KUBETLS_SERVER_NAME HELM_KUBEINSECURE_SKIP_TLS_VERIFY
@@ -39,12 +40,14 @@ var (
 		K8S_AUTH_KUBECONFIG K8S_AUTH_HOST
 		KUBERNETES_MASTER KUBERNETES_SERVICE_HOST KUBERNETES_SERVICE_PORT KUBERNETES_SERVICE_PORT_HTTPS
 		KUBERNETES_PORT KUBERNETES_PORT_443_TCP KUBERNETES_PORT_443_TCP_ADDR KUBERNETES_PORT_443_TCP_PORT
-		KUBERNETES_PORT_443_TCP_PROTO`)
+		KUBERNETES_PORT_443_TCP_PROTO
+		BASH_ENV`)
 	identityVariables = strings.Fields(`
-		HELM_KUBECONTEXT HELM_KUBETOKEN HELMFILE_KUBE_CONTEXT
+		HELM_KUBECONTEXT HELM_KUBETOKEN HELM_KUBEASUSER HELM_KUBEASGROUPS HELMFILE_KUBE_CONTEXT
+		HELM_DRIVER HELM_DRIVER_SQL_CONNECTION_STRING
 		KUBE_CTX KUBE_CTX_AUTH_INFO KUBE_CTX_CLUSTER KUBE_TOKEN KUBE_USER KUBE_USERNAME KUBE_PASSWORD
 		KUBE_CLIENT_CERT_DATA KUBE_CLIENT_KEY_DATA
-		K8S_AUTH_CONTEXT K8S_AUTH_API_KEY`)
+		K8S_AUTH_CONTEXT K8S_AUTH_API_KEY K8S_AUTH_IMPERSONATE_USER K8S_AUTH_IMPERSONATE_GROUPS`)
 )
 
 // Unset returns the names of the variables that would override the cluster's kubeconfig.
@@ -62,13 +65,14 @@ func (c Cluster) Variables() [][2]string {
 		{"KUBE_CONFIG_PATHS", c.Kubeconfig}, // KUBE_CONFIG_PATH would conflict with a provider's config_paths
 		{"KUBEROW_DATA_DIR", c.DataDir},
 		{"KUBECACHEDIR", c.CacheDir},
+		{"ZDOTDIR", os.DevNull}, // even for a script, zsh reads .zshenv there
 	}
 }
 
 // Build returns a copy of env for a command on the cluster, and copies the kubeconfig to .kube/config in home.
 // If home is nil, it touches no file and cannot fail.
 func Build(env []string, c Cluster, home *Home) ([]string, error) {
-	env = without(BypassProxy(env), c.Unset()...)
+	env = without(withoutStartupFiles(BypassProxy(env)), c.Unset()...)
 	for _, v := range c.Variables() {
 		env = with(env, v[0], v[1])
 	}

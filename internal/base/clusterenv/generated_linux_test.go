@@ -46,11 +46,20 @@ const furnishHome = `
 		n=$((n + 1)); echo mine$n >$file
 	done`
 
+// These stand for the default, with and without [Commands.KeepHome].
+const (
+	keptHome    = "kept"
+	defaultHome = "default"
+)
+
 // runInHome returns a script's output and the files that it leaves. Without a mode, it does not use this package.
 func runInHome(t *testing.T, mode, setup, script string) (output, files string) {
 	t.Helper()
 	root := t.TempDir()
-	user := []string{"PATH=" + os.Getenv("PATH"), "HOME=" + root + "/home", ModeVariable + "=" + mode}
+	user := []string{"PATH=" + os.Getenv("PATH"), "HOME=" + root + "/home", "MINE=" + root + "/home"}
+	if mode == modePrivate {
+		user = with(user, ModeVariable, mode)
+	}
 	shell(t, user, "cd "+root+"; echo private >kubeconfig"+furnishHome+"\n"+setup)
 	cmd := exec.Command("sh", "-c", script)
 	cmd.Dir = root + "/work"
@@ -58,7 +67,7 @@ func runInHome(t *testing.T, mode, setup, script string) (output, files string) 
 	var home *Home
 	if mode != "" {
 		var err error
-		if home, err = OpenHome(user, Commands{Lines: []string{script}}, io.Discard); err == nil {
+		if home, err = OpenHome(user, Commands{KeepHome: mode != defaultHome}, io.Discard); err == nil {
 			cmd.Env, err = Build(user, Cluster{Kubeconfig: root + "/kubeconfig"}, home)
 		}
 		if err != nil {
@@ -85,7 +94,7 @@ func TestMountChangesNoResult(t *testing.T) {
 	for seed := range *scriptCount {
 		script := generateScript(seed)
 		wantOutput, wantFiles := runInHome(t, "", "", script)
-		if output, files := runInHome(t, modeMount, "", script); output != wantOutput || files != wantFiles {
+		if output, files := runInHome(t, keptHome, "", script); output != wantOutput || files != wantFiles {
 			t.Errorf("%s\ngave\n%s\n%swant\n%s\n%s", script, output, files, wantOutput, wantFiles)
 		}
 	}
@@ -93,17 +102,24 @@ func TestMountChangesNoResult(t *testing.T) {
 
 func TestMountHidesEveryFormOfKube(t *testing.T) {
 	needNamespaces(t)
-	const script = `cat ~/.kube/config; rm -rf ~/.kube 2>/dev/null; echo other >~/.kube/config; kill $$`
+	// MINE stands for the password database.
+	const script = `cat $MINE/.kube/config; rm -rf $MINE/.kube 2>/dev/null; echo other >$MINE/.kube/config; kill $$`
 	for _, setup := range []string{
 		"", "rm .kube/config", "mv .kube dotfiles; ln -s dotfiles .kube", "rm -r .kube; ln -s missing .kube",
 	} {
 		_, want := runInHome(t, "", setup, "")
-		output, files := runInHome(t, modeMount, setup, script)
-		if output != "private\nsignal: terminated" || keptLine.ReplaceAllString(files, "") != want {
-			t.Errorf("after %q, got\n%s\n%swant\n%s", setup, output, files, want)
+		for _, mode := range []string{keptHome, defaultHome} {
+			output, files := runInHome(t, mode, setup, script)
+			if output != "private\nsignal: terminated" || keptLine.ReplaceAllString(files, "") != want {
+				t.Errorf("%s home: after %q, got\n%s\n%swant\n%s", mode, setup, output, files, want)
+			}
+		}
+		const removes = `ls -A ~; rm -r ~/.kube; cat $MINE/.kube/config 2>/dev/null`
+		if output, _ := runInHome(t, defaultHome, setup, removes); output != ".kube\nexit status 1" {
+			t.Errorf("after %q, a private home gave\n%s", setup, output)
 		}
 	}
-	_, files := runInHome(t, modeMount, "rm -r .kube", "mv ~/notes ~/.kube")
+	_, files := runInHome(t, keptHome, "rm -r .kube", "mv ~/notes ~/.kube")
 	if !regexp.MustCompile(`kept-\w+/.kube/notes:mine`).MatchString(files) {
 		t.Errorf("a file that moved to ~/.kube was not kept:\n%s", files)
 	}
@@ -129,23 +145,4 @@ func TestAsAnotherUser(t *testing.T) {
 	if strings.Contains(string(out), "SKIP") {
 		t.Skip("only root can use namespaces here")
 	}
-}
-
-func TestLinksLoseNoContent(t *testing.T) {
-	content := regexp.MustCompile(`mine\d`)
-	setAside := regexp.MustCompile(`.*/kept-.*`)
-	displaced := map[int]bool{}
-	for seed := range *scriptCount {
-		script := generateScript(seed)
-		_, direct := runInHome(t, "", "", script)
-		_, files := runInHome(t, modeLinks, "", script)
-		for _, text := range content.FindAllString(direct, -1) {
-			if !strings.Contains(files, text) {
-				t.Errorf("%s\nlost %s", script, text)
-			} else if !strings.Contains(setAside.ReplaceAllString(files, ""), text) {
-				displaced[seed] = true
-			}
-		}
-	}
-	t.Logf("%d of %d scripts left content only in a kept-* directory", len(displaced), *scriptCount)
 }

@@ -2,6 +2,7 @@ package clusterenv
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -16,31 +17,23 @@ import (
 	"kuberow/internal/base/podns"
 )
 
-// ModeVariable overrides how a Home hides ~/.kube.
+// ModeVariable overrides the home directory that commands get.
 const ModeVariable = "KUBEROW_HOME_MODE"
 
 const (
-	modeMount   = "mount"
-	modePrivate = "private"
-	modeLinks   = "links"
+	modePrivate = "private" // without the mount
 	modeReal    = "real"
 )
 
-// A Home is the user's home directory with a private .kube. Where it can, it mounts that over the user's for each
-// command, and changes nothing else (mount.go). Otherwise, commands get another directory as HOME: an empty one
-// (private.go), or for the tests of earlier releases, one with links to the user's files (links.go).
+// A Home gives commands a temporary HOME (private.go), with a .kube that leads to their cluster (kube.go). Some programs
+// find the user's .kube without HOME, so where it can, it also mounts the private one over that (mount.go).
 //
 // A Home is safe for concurrent use. A nil Home is the user's own directory.
 type Home struct {
 	place
 	scripts scripts
-	// Exactly one of these three is set.
-	mount   *kubeMount
-	private *privateHome
-	links   *linkedHome
-
-	fallback string // the mode if there is no mount
-	reason   error  // for using it
+	mount   *kubeMount   // nil where it cannot be used
+	private *privateHome // nil if the commands keep the user's HOME, which needs the mount
 
 	mu     sync.Mutex
 	config []byte // what the private kubeconfig was given last
@@ -69,76 +62,39 @@ type Commands struct {
 	Lines []string // for a shell; see [Line]
 	// Test identifies the test, so that its runs keep their leftovers in one folder. It defaults to Dir and Lines.
 	Test string
-	// Private means that they do not rely on links to the user's files. Without the mount, they get an empty HOME.
-	Private bool
+	// KeepHome asks for the user's HOME, for commands that give no verdict. They get it only under the mount.
+	KeepHome bool
 }
 
-// OpenHome returns a Home for the user in env. It returns nil if the user has asked for that, or where not even links
-// can be created, as on Windows without Developer Mode.
+// OpenHome returns a Home for the user in env, or nil if the user has asked for that.
 func OpenHome(env []string, commands Commands, warnings io.Writer) (_ *Home, err error) {
+	mode := lookup(env, ModeVariable)
+	if mode == modeReal {
+		return nil, nil
+	}
+	if mode != "" && mode != modePrivate {
+		return nil, fmt.Errorf("%s is %q; set it to private or real, or unset it", ModeVariable, mode)
+	}
 	h := &Home{place: place{real: userHome(env), warnings: warnings}, scripts: readScripts(env, commands)}
 	dir, _ := filepath.Abs(commands.Dir) // without it, tests only share a folder
 	h.test = cmp.Or(commands.Test, dir+"\n"+strings.Join(commands.Lines, "\n"))
 	h.commands = h.scripts.text
 	h.realConfig = h.readRealConfig()
-	defer h.warnOfStartupFiles(env)
-	h.restoreAbandoned()
-	h.fallback = modeLinks
-	if commands.Private {
-		h.fallback = modePrivate
-	}
-	mode := lookup(env, ModeVariable)
-	switch mode {
-	case "":
-		h.reason = h.scripts.obstacle(podns.CoverKeepsPrivileges())
-	case modeMount:
-	case modePrivate, modeLinks:
-		h.fallback = mode
-		h.reason = fmt.Errorf("%s is %s", ModeVariable, mode)
-	case modeReal:
-		return nil, nil
-	default:
-		return nil, fmt.Errorf("%s is %q; set it to mount, private, links or real, or unset it", ModeVariable, mode)
-	}
-	if h.reason == nil {
-		if h.mount, err = openMount(h.place); err == nil {
-			h.dir = h.mount.dir
-			return h, nil
-		}
-		h.reason = fmt.Errorf("a private ~/.kube cannot be mounted: %w", err)
-		if mode == modeMount {
-			return nil, fmt.Errorf("%s is %s, but %w", ModeVariable, mode, h.reason)
-		}
-	}
-	return h.fallBack()
-}
-
-func (h *Home) fallBack() (_ *Home, err error) {
-	if h.fallback == modePrivate {
-		if err := h.checkProject(h.scripts); err != nil {
-			return nil, err
-		}
-		if h.private, err = openPrivate(h.place, h.scripts); err != nil {
-			return nil, fmt.Errorf("create a home directory for the commands: %w", err)
-		}
-		h.dir = h.private.dir
-		return h, nil
-	}
-	if h.links, err = openLinks(h.place); err != nil {
+	h.warnOfAbandoned()
+	if err := h.createTemporary(); err != nil {
 		return nil, fmt.Errorf("create a home directory for the commands: %w", err)
 	}
-	h.dir = h.links.dir
-	failure := h.links.link()
-	if failure == nil {
-		h.links.remember(h.scripts.copiedEntries())
+	if mode == "" && h.scripts.workUnderMount(podns.CoverKeepsPrivileges()) {
+		h.mount = openMount(h.place)
+	}
+	if commands.KeepHome && h.mount != nil && !h.scripts.needPrivateHome() {
 		return h, nil
 	}
-	h.Close()
-	config := filepath.Join(h.real, kubeDir, "config")
-	if _, err := os.Stat(config); err == nil {
-		h.warn("commands can still read %s, because the home directory cannot be linked: %v", config, failure)
+	if h.private, err = openPrivate(h.place, h.scripts); err != nil {
+		h.mount.close()
+		return nil, errors.Join(err, os.RemoveAll(h.dir))
 	}
-	return nil, nil
+	return h, nil
 }
 
 func userHome(env []string) string {
@@ -163,13 +119,10 @@ func (h *Home) prepare(env []string, kubeconfig string) ([]string, error) {
 	if err := h.fillKube(kubeconfig); err != nil {
 		return nil, err
 	}
-	if h.mount != nil {
+	if h.private == nil {
 		return with(env, "HOME", cmp.Or(lookup(env, "HOME"), h.real)), nil
 	}
-	if h.private != nil {
-		return h.private.redirect(env), nil
-	}
-	return h.links.redirect(env), h.links.link()
+	return h.private.redirect(env), nil
 }
 
 // Wrap completes a command that has the environment from [Build]. Without it, the command may see the user's ~/.kube.
@@ -187,14 +140,6 @@ func (h *Home) Mounts() []podns.Mount {
 	return []podns.Mount{{Source: h.mount.source, Target: h.mount.target}}
 }
 
-// LinksDir returns the directory that holds the links, or "" if there are none.
-func (h *Home) LinksDir() string {
-	if h == nil || h.links == nil {
-		return ""
-	}
-	return filepath.Dir(h.dir)
-}
-
 // PrivateDir returns the commands' HOME if it has nothing of the user's, and otherwise "".
 func (h *Home) PrivateDir() string {
 	if h == nil || h.private == nil {
@@ -205,7 +150,7 @@ func (h *Home) PrivateDir() string {
 
 // RealPaths replaces the commands' HOME in a text with the user's, so that results do not depend on it.
 func (h *Home) RealPaths(text string) string {
-	if h == nil || h.mount != nil {
+	if h.PrivateDir() == "" {
 		return text
 	}
 	return strings.ReplaceAll(text, h.dir, h.real)
@@ -220,12 +165,12 @@ func (h *Home) Close() {
 	defer h.mu.Unlock()
 	h.keepRealConfig()
 	h.keepForeignConfig()
-	switch {
-	case h.mount != nil:
-		h.mount.close()
-	case h.private != nil:
+	h.mount.close()
+	if h.private != nil {
 		h.private.close()
-	default:
-		h.links.close()
+	} else if h.clearKube() {
+		_ = os.RemoveAll(h.dir)
+	} else {
+		h.warn("a command wrote to its own %s; the files are in %s", kubeDir, h.keepLeftovers())
 	}
 }

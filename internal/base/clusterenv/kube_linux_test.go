@@ -12,7 +12,7 @@ func TestChangedKubeconfigOfTheUserIsKeptButNotRestored(t *testing.T) {
 	for script, want := range map[string]string{
 		"cp $KUBECONFIG $MINE/.kube/config": "inner", "rm $MINE/.kube/config": "",
 	} {
-		user := newPrivateUser(t)
+		user := newUser(t)
 		if warnings := runTest(t, user, "touch $MINE/.kube/config"); warnings != "" {
 			t.Errorf("the file is unchanged, but got %s", warnings)
 		}
@@ -23,7 +23,7 @@ func TestChangedKubeconfigOfTheUserIsKeptButNotRestored(t *testing.T) {
 }
 
 func TestBrokenLinkIsNoKubeconfig(t *testing.T) {
-	home, env := enter(t, newPrivateUser(t))
+	home, env := enter(t, newUser(t))
 	defer home.Close()
 	shell(t, env, "ln -sf robot.yaml ~/.kube/config")
 	if _, err := home.ChangedKubeconfig(); err == nil {
@@ -43,7 +43,7 @@ func TestKubeconfigIsRecognizedInAnySpelling(t *testing.T) {
 		config(`"https://127.0.0.1:20001"`): false, "# server: https://127.0.0.1:2000\n": false,
 		given + "}": false, "": false,
 	} {
-		user := newPrivateUser(t)
+		user := newUser(t)
 		path := filepath.Join(t.TempDir(), "given")
 		home, err := OpenHome(user, Commands{}, t.Output())
 		if err != nil || os.WriteFile(path, []byte(given), 0o600) != nil {

@@ -8,6 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
+
+	"kuberow/internal/base/filelock"
 )
 
 // What commands leave in a temporary home goes to one folder for each test, in ~/.kuberow-homes.
@@ -16,11 +19,30 @@ import (
 // came from another file system. It can be moved only once, though, so the first run of any commands keeps its new paths
 // too. Those files stay. Whatever else a run leaves replaces that of the run before, in a subfolder.
 
-const latestPrefix = "latest-" // followed by a digest, which shows whether anything has changed the subfolder since
+const (
+	homesDir     = ".kuberow-homes"
+	latestPrefix = "latest-" // followed by a digest, which shows whether anything has changed the subfolder since
+)
+
+// warnOfAbandoned names the numbered directories that earlier releases used as HOME, if a killed run has left files there.
+func (p place) warnOfAbandoned() {
+	locks, _ := fs.Glob(os.DirFS(p.real), homesDir+"/[0-9]*.lock") // the pattern is valid
+	for _, name := range locks {
+		lock := filepath.Join(p.real, name)
+		if info, err := os.Stat(lock); err == nil && info.Size() > 0 { // it was emptied after each run
+			p.warn("an earlier release may have left your files in %s; move those that you need, and delete %s",
+				strings.TrimSuffix(lock, ".lock"), lock)
+		}
+	}
+}
 
 // createTemporary creates the directory.
 func (p *place) createTemporary() error {
-	dir, err := temporaryDir()
+	parent, err := filepath.Abs(os.TempDir())
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp(parent, "kuberow-home-")
 	if err != nil {
 		return err
 	}
@@ -63,6 +85,20 @@ func (p place) keepLeftovers() string {
 	}
 	_ = os.RemoveAll(p.dir) // everything is copied
 	return folder
+}
+
+// takeTurn keeps parallel runs from moving files to the same name at once, if the file system has locks.
+func (p place) takeTurn() (release func()) {
+	lock, err := os.OpenFile(filepath.Join(p.real, homesDir, "restore.lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return func() {}
+	}
+	for {
+		if locked, err := filelock.Try(lock); locked || err != nil {
+			return func() { _ = lock.Close() } // nothing is buffered
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
 }
 
 // keepForGood takes the files out of the directory that may have been moved into it, and those that are kept already.

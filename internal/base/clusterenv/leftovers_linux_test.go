@@ -27,7 +27,7 @@ func runTest(t *testing.T, user []string, script string) string {
 const countKept = `ls -d ~/.kuberow-homes/kept-* | wc -l; find ~/.kuberow-homes/kept-* -type f ! -empty | wc -l`
 
 func TestVaryingLeftoversDoNotPileUp(t *testing.T) {
-	user := newPrivateUser(t)
+	user := newUser(t)
 	const script = `echo same >~/same; od -N8 /dev/urandom | tee ~/varies >$(mktemp ~/random.XXXXXXXX)`
 	runTest(t, user, script)
 	var runs sync.WaitGroup
@@ -49,7 +49,7 @@ func TestLaterRunsDeleteNothingOfTheUser(t *testing.T) {
 		"edited in the latest": {"", "", "cat $MINE/file | tee -a $MINE/.kuberow-homes/kept-*/latest-*/varies"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			user := newPrivateUser(t)
+			user := newUser(t)
 			for _, step := range append(steps, "echo new >~/file", "echo new >~/file", "") {
 				runTest(t, user, varies+step)
 			}
@@ -59,7 +59,7 @@ func TestLaterRunsDeleteNothingOfTheUser(t *testing.T) {
 }
 
 func TestEditedFileIsKeptWhereverItMoves(t *testing.T) {
-	user := newPrivateUser(t)
+	user := newUser(t)
 	mine := lookup(user, "HOME")
 	if _, known := birthTime(mine, nil); !known {
 		t.Skip("the file system does not record when a file was created")
@@ -73,7 +73,7 @@ func TestEditedFileIsKeptWhereverItMoves(t *testing.T) {
 }
 
 func TestAdviceNeedsAPathInTheHome(t *testing.T) {
-	user := newPrivateUser(t)
+	user := newUser(t)
 	shell(t, user, "touch ~/.gitconfig")
 	home, _ := enter(t, user)
 	defer home.Close()

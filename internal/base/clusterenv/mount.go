@@ -5,64 +5,43 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 
 	"kuberow/internal/base/podns"
 )
 
-// A kubeMount is a private .kube in a temporary directory, which each command sees in place of the user's.
+// A kubeMount shows each command the private .kube in place of the user's.
 type kubeMount struct {
-	place
 	source, target string
+	link           string // that was created as the source, if any
 }
 
-func openMount(p place) (*kubeMount, error) {
-	if runtime.GOOS != "linux" {
-		return nil, errors.New("that needs Linux")
-	}
-	if err := p.createTemporary(); err != nil {
-		return nil, err
-	}
-	m := &kubeMount{place: p, source: filepath.Join(p.dir, kubeDir), target: filepath.Join(p.real, kubeDir)}
-	if err := m.check(); err != nil {
-		return nil, errors.Join(err, os.RemoveAll(m.dir))
-	}
-	return m, nil
-}
-
-func temporaryDir() (string, error) {
-	dir, err := os.MkdirTemp("", "kuberow-home-")
-	if err != nil {
-		return "", err
-	}
-	return filepath.Abs(dir)
-}
-
-// check creates both ends of the mount, and tries it.
-func (m *kubeMount) check() error {
-	if err := os.Mkdir(m.source, 0o700); err != nil {
-		return err
-	}
+// openMount creates both ends of the mount, and tries it. It returns nil if the system does not allow it.
+func openMount(p place) *kubeMount {
+	m := &kubeMount{source: filepath.Join(p.dir, kubeDir), target: filepath.Join(p.real, kubeDir)}
 	// A new mount point stays, because removing it would detach the mounts of parallel runs.
 	if err := podns.MakeTarget(m.target); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
+		return nil
+	}
+	if os.Mkdir(m.source, 0o700) != nil {
+		return nil
 	}
 	// If only the directory behind a link were covered, a command could remove the user's link.
 	if _, err := os.Readlink(m.target); err == nil {
-		link := filepath.Join(m.dir, "link")
-		if err := os.Symlink(m.source, link); err != nil {
-			return err
+		m.link = p.dir + "-link" // outside the private home, where commands would see it
+		if os.Symlink(m.source, m.link) != nil {
+			return nil
 		}
-		m.source = link
+		m.source = m.link
 	}
-	return podns.CanCover(m.source, m.target)
+	if podns.CanCover(m.source, m.target) != nil {
+		m.close()
+		return nil
+	}
+	return m
 }
 
 func (m *kubeMount) close() {
-	if m.clearKube() {
-		_ = os.RemoveAll(m.dir)
-		return
+	if m != nil && m.link != "" {
+		_ = os.Remove(m.link) // or else it only takes space
 	}
-	_ = os.Remove(filepath.Join(m.dir, "link")) // if check has made it
-	m.warn("a command wrote to its own %s; the files are in %s", kubeDir, m.keepLeftovers())
 }

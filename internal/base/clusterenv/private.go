@@ -2,6 +2,7 @@ package clusterenv
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -24,15 +25,16 @@ func openPrivate(p place, s scripts) (_ *privateHome, err error) {
 	if h.project, err = p.projectOf(s.dir); err != nil {
 		return nil, err
 	}
-	if err := h.createTemporary(); err != nil {
+	h.settings = h.findSettings(s.env)
+	if err := h.checkProject(s); err != nil {
 		return nil, err
 	}
-	h.settings = append(h.findSettings(s.env), h.findGoPrograms(s)...)
+	h.settings = append(h.settings, h.findGoPrograms(s)...)
 	// Settings are copied last, because they include links, through which nothing may be written.
 	sites, err := h.sharePythonPackages(s.env)
 	krewFiles, launcherErr := h.addLaunchers(s)
 	if err := errors.Join(err, launcherErr, h.copySettings()); err != nil {
-		return nil, errors.Join(err, os.RemoveAll(h.dir))
+		return nil, fmt.Errorf("create a home directory for the commands: %w", err)
 	}
 	h.settings = slices.Concat(h.settings, sites, krewFiles)
 	return h, nil
@@ -87,6 +89,16 @@ var (
 		".local/share/mise", ".local/state/mise",
 	}
 )
+
+// isNeverShared reports whether an entry of the user's home directory is hidden on purpose. File names may ignore case.
+func isNeverShared(name string) bool {
+	return strings.EqualFold(name, kubeDir) || strings.HasPrefix(name, homesDir)
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
 
 // isInAny takes paths with slashes.
 func isInAny(name string, roots []string) bool {

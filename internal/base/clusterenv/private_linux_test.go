@@ -28,15 +28,25 @@ func homeFiles(files string) string {
 	return strings.Join(regexp.MustCompile(`(?m)^(\./)?home\b.*`).FindAllString(files, -1), "\n")
 }
 
-var keptLine = regexp.MustCompile(`(?m)\n.*\.kuberow-homes.*`)
+var (
+	keptLine      = regexp.MustCompile(`(?m)\n.*\.kuberow-homes.*`)
+	temporaryHome = regexp.MustCompile(`kuberow-home-\d+`)
+)
 
 func TestPrivateHomeChangesNoFileOfTheUser(t *testing.T) {
 	_, untouched := runInHome(t, "", "", "")
 	check := func(t *testing.T, setup, script string) {
 		t.Helper()
-		_, files := runInHome(t, modePrivate, setup, script)
-		if got := keptLine.ReplaceAllString(homeFiles(files), ""); got != homeFiles(untouched) {
-			t.Errorf("%s\nleft\n%s\nwant\n%s", script, got, homeFiles(untouched))
+		var outputs []string
+		for _, mode := range []string{defaultHome, modePrivate} {
+			output, files := runInHome(t, mode, setup, script)
+			outputs = append(outputs, temporaryHome.ReplaceAllString(output, "~"))
+			if got := keptLine.ReplaceAllString(homeFiles(files), ""); got != homeFiles(untouched) {
+				t.Errorf("%s\nleft\n%s\nwant\n%s", script, got, homeFiles(untouched))
+			}
+		}
+		if outputs[0] != outputs[1] {
+			t.Errorf("%s\nprinted\n%s\nand without the mount\n%s", script, outputs[0], outputs[1])
 		}
 	}
 	for seed := range *scriptCount {
@@ -49,18 +59,12 @@ func TestPrivateHomeChangesNoFileOfTheUser(t *testing.T) {
 			}
 			setup := "cat >../work/" + c.file + " <<'END'\n" + c.text + "\nEND"
 			_, direct := runInHome(t, "", setup, c.program+" "+c.file)
-			_, linked := runInHome(t, modeLinks, setup, c.program+" "+c.file)
-			if homeFiles(direct) != homeFiles(untouched) || strings.Contains(homeFiles(linked), "charts/values:mine") {
-				t.Fatalf("the program must be harmless on its own, and lose a file with links:\n%s\n%s", direct, linked)
+			if homeFiles(direct) != homeFiles(untouched) {
+				t.Fatalf("the program must be harmless on its own:\n%s", direct)
 			}
 			check(t, setup, c.program+" "+c.file)
 		})
 	}
-}
-
-func newPrivateUser(t *testing.T) []string {
-	t.Helper()
-	return with(newUser(t), ModeVariable, modePrivate)
 }
 
 func TestPrivateHomeKeepsWhatMayBeTheUsers(t *testing.T) {
@@ -72,12 +76,13 @@ func TestPrivateHomeKeepsWhatMayBeTheUsers(t *testing.T) {
 		"moved to a cache":     {"mkdir ~/.kube/cache; mv $MINE/file ~/.kube/cache", ".kube/cache/file:old"},
 		"a tool's setting":     {"mkdir -p ~/.config/helm; echo new >~/.config/helm/repositories.yaml", ""},
 		"moved to ~/.kube":     {"mv $MINE/file ~/.kube/other", ".kube/other:old"},
+		"moved to the config":  {"mv $MINE/file ~/.kube/config", ".kube/config-01d09d19:old"},
 		"written":              {"mkdir ~/out; echo new >~/out/report", "out/report:new"},
 		"written by a tool":    {"mkdir -p ~/.cache/a ~/empty; echo new >~/.cache/a/b; chmod a-w ~/.cache/a", ""},
 		"a link to the user's": {"ln -s $MINE/dir ~/.link; ln -s $MINE ~/.kube/cache", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			user := newPrivateUser(t)
+			user := newUser(t)
 			user = append(user, "MINE="+lookup(user, "HOME"))
 			for range 2 { // the second run must not leave a second directory
 				shell(t, user, "echo old >~/file; touch -t 200001010000 ~/file")
@@ -94,19 +99,22 @@ func TestPrivateHomeKeepsWhatMayBeTheUsers(t *testing.T) {
 	}
 }
 
-func TestOnlyNewTestsGetThePrivateHome(t *testing.T) {
+func TestWhoKeepsTheRealHome(t *testing.T) {
+	needNamespaces(t)
 	for name, c := range map[string]struct {
-		mode    string
-		private bool
-		want    string
+		mode, line string
+		keep       bool
+		want       string
 	}{
-		"an old test": {"", false, "inner"}, "a new test": {"", true, "none"},
-		"links are chosen": {modeLinks, true, "inner"}, "a private home is chosen": {modePrivate, false, "none"},
+		"a test":                  {"", "", false, "none"},
+		"a query":                 {"", "", true, "inner"},
+		"a query without a mount": {modePrivate, "", true, "none"},
+		"one that removes .kube":  {"", "rm -r ~/.kube", true, "none"},
+		"a test that asks for it": {modeReal, "", false, "inner"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			user := with(newUser(t), ModeVariable, c.mode)
-			lines := []string{"rm -r ~/.kube"} // rules out the mount
-			home, err := OpenHome(user, Commands{Lines: lines, Private: c.private}, t.Output())
+			home, err := OpenHome(user, Commands{Lines: []string{c.line}, KeepHome: c.keep}, t.Output())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -125,7 +133,7 @@ func TestOnlyNewTestsGetThePrivateHome(t *testing.T) {
 }
 
 func TestProjectCannotBeNamedThroughAPrivateHome(t *testing.T) {
-	user := newPrivateUser(t)
+	user := newUser(t)
 	shell(t, user, "cd; mkdir -p app/.git app/chart app/tests plain/chart .kube/cache")
 	for name, c := range map[string]struct {
 		dir, line string

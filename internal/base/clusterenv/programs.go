@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"debug/buildinfo"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -17,9 +18,20 @@ import (
 
 // Scripts look for installed programs in directories that follow HOME, such as $(go env GOPATH)/bin. A private home has
 // a launcher there for each of the user's programs: a script that executes the real one. Unlike a link, a launcher can
-// be overwritten without harm. Unlike a copy, it takes no time to create.
+// be overwritten without harm. Unlike a copy, it takes no time to create, and the program still finds the files next to it.
 
-const launcherStart = "#!/bin/sh\n# kuberow's launcher for an installed program\n"
+const launcherMark = "# kuberow's launcher for an installed program"
+
+const launcherStart = "#!/bin/sh\n" + launcherMark + "\n"
+
+// launcherText takes the program. If a shell sources the launcher, exec would end that shell, so the launcher sources
+// the program too. $0 is then not a launcher, except in zsh.
+const launcherText = launcherStart + `if [ -z "${ZSH_VERSION-}" ] && [ -f "$0" ] &&
+	({ read -r line && read -r line; } <"$0" && [ "$line" = "` + launcherMark + `" ]) 2>/dev/null; then
+	exec %[1]s "$@"
+fi
+. %[1]s
+`
 
 // addLaunchers returns the other files that it has created for Krew.
 func (h *privateHome) addLaunchers(s scripts) (krewFiles []string, err error) {
@@ -30,9 +42,23 @@ func (h *privateHome) addLaunchers(s scripts) (krewFiles []string, err error) {
 				err = errors.Join(err, h.writeLauncher(path, filepath.Join(h.real, path)))
 			}
 		}
+		h.settings = append(h.settings, h.findLibraries(bin)...)
 	}
 	krewFiles, krewErr := h.addKrewPlugins(s)
 	return krewFiles, errors.Join(err, krewErr, h.addCargoHome(s.env))
+}
+
+// findLibraries returns the small files in a directory of programs that cannot be executed, but may be sourced.
+func (h *privateHome) findLibraries(bin string) (names []string) {
+	entries, _ := os.ReadDir(filepath.Join(h.real, bin)) // it need not exist
+	for _, entry := range entries {
+		name := filepath.Join(bin, entry.Name())
+		info, err := os.Stat(filepath.Join(h.real, name))
+		if err == nil && info.Mode()&0o111 == 0 && info.Mode().IsRegular() && info.Size() <= maxScriptSize {
+			names = append(names, filepath.ToSlash(name))
+		}
+	}
+	return names
 }
 
 // programsIn returns the names of the executable files in a directory, which need not exist.
@@ -52,7 +78,7 @@ func (h *privateHome) writeLauncher(name, program string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	return os.WriteFile(path, []byte(launcherStart+"exec "+shellword.Quote(program)+` "$@"`+"\n"), 0o700)
+	return os.WriteFile(path, fmt.Appendf(nil, launcherText, shellword.Quote(program)), 0o700)
 }
 
 func isLauncher(path string, info fs.FileInfo) bool {

@@ -1,6 +1,7 @@
 package clusterenv
 
 import (
+	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
@@ -17,7 +18,7 @@ func TestInstalledProgramsAreFoundAndSafe(t *testing.T) {
 		`
 	for _, variables := range []string{"", "GOPATH=~/it's KREW_ROOT=~/k PYTHONUSERBASE=~/py CARGO_HOME=~/rust/cargo"} {
 		for _, change := range []string{"", `echo new >"$dir/$name"; rm "$dir/$name"`, `rm -r "$dir"`} {
-			user := newPrivateUser(t)
+			user := newUser(t)
 			user = append(user, strings.Fields(strings.ReplaceAll(variables, "~", lookup(user, "HOME")))...)
 			shell(t, user, installProgram+"for dir in "+dirs+`; do program "$dir/tool" mine; done`)
 			warnings := runTest(t, user, use+"for dir in "+dirs+"; do :; "+change+"\ndone")
@@ -29,12 +30,37 @@ func TestInstalledProgramsAreFoundAndSafe(t *testing.T) {
 	}
 }
 
+// The reference is the same line in the user's own home directory.
+func TestInstalledScriptsCanBeSourcedAndExecuted(t *testing.T) {
+	user := newUser(t)
+	shell(t, user, `mkdir -p ~/.local/bin ~/.local/lib; cd ~/.local/bin; echo sibling >../lib/text
+		printf '#!/bin/sh\ndeploy() { echo deployed $1; }\n' | tee helper ../lib/linked >library; ln -s ../lib/linked .
+		printf '#!/bin/sh\ncat "${0%%/*}/../lib/text"\n' >tool; chmod +x helper linked tool`)
+	home, env := enter(t, user)
+	defer home.Close()
+	for _, line := range []string{
+		". ~/.local/bin/helper && deploy a", ". ~/.local/bin/library && deploy a", ". ~/.local/bin/linked && deploy a",
+		"set -eu; line=mine; PATH=~/.local/bin:$PATH; . helper; deploy $line",
+		"~/.local/bin/tool", "sh ~/.local/bin/tool", "cd ~/.local/bin; ./tool",
+	} {
+		for _, name := range []string{"sh", "bash", "zsh"} {
+			if _, err := exec.LookPath(name); err != nil {
+				continue
+			}
+			script := fmt.Sprintf("echo '%s' >helper; %s ./helper; %[2]s -c '%[1]s'", line, name)
+			if got, want := shell(t, env, script), shell(t, user, script); got != want || want == "" {
+				t.Errorf("%s printed %q, want %q", script, got, want)
+			}
+		}
+	}
+}
+
 func TestGoInstallReplacesAProgramOfTheUser(t *testing.T) {
 	cache, err := exec.CommandContext(t.Context(), "go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	user := append(newPrivateUser(t), "GOTOOLCHAIN=local", "CGO_ENABLED=0", "GOCACHE="+strings.TrimSpace(string(cache)))
+	user := append(newUser(t), "GOTOOLCHAIN=local", "CGO_ENABLED=0", "GOCACHE="+strings.TrimSpace(string(cache)))
 	const source = `go telemetry off; printf 'module hello\n' >go.mod; name=hello
 		printf 'package main\nfunc main() { println("%s") }\n' $VERSION >main.go
 		`
@@ -54,7 +80,7 @@ func TestGoInstallReplacesAProgramOfTheUser(t *testing.T) {
 
 // These are the conditions under which Krew installs a plugin.
 func TestKrewCanInstallAPluginOfTheUser(t *testing.T) {
-	user := newPrivateUser(t)
+	user := newUser(t)
 	shell(t, user, installProgram+`program ~/.krew/store/hi/v1/hi mine; mkdir ~/.krew/bin ~/.krew/receipts
 		ln -s ~/.krew/store/hi/v1/hi ~/.krew/bin/kubectl-hi; touch ~/.krew/receipts/hi.yaml`)
 	user = with(user, "PATH", lookup(user, "HOME")+"/.krew/bin:"+lookup(user, "PATH"))
@@ -63,7 +89,7 @@ func TestKrewCanInstallAPluginOfTheUser(t *testing.T) {
 }
 
 func TestCargoKeepsItsDownloadsAndKnowsItsPrograms(t *testing.T) {
-	user := newPrivateUser(t)
+	user := newUser(t)
 	shell(t, user, installProgram+"program ~/.cargo/bin/tool mine; echo installed >~/.cargo/.crates.toml")
 	runTest(t, user, `cd $CARGO_HOME; grep installed .crates.toml; echo changed >.crates.toml; touch registry/crate`)
 	runTest(t, user, `cd $CARGO_HOME; grep installed .crates.toml; test -e registry/crate`)

@@ -11,14 +11,13 @@ import (
 
 // checkProject rejects commands that reach their own project through ~. A script that saves ~/app/chart and then deletes
 // ./chart would lose it, because only the second path leads there.
-func (p place) checkProject(s scripts) error {
-	project, err := p.projectOf(s.dir)
-	if err != nil || !isWithin(project, p.real) {
-		return err
+func (h *privateHome) checkProject(s scripts) error {
+	if !isWithin(h.project, h.real) {
+		return nil
 	}
-	ofTools := append((&privateHome{place: p}).findSettings(s.env), installations...)
-	for _, name := range p.namedPaths(s.text) {
-		if path := filepath.Join(p.real, name); isWithin(path, project) && !isInAny(name, ofTools) {
+	for _, name := range h.namedPaths(s.text) {
+		isOfTool := isInAny(name, h.settings) || isInAny(name, installations)
+		if isWithin(filepath.Join(h.real, name), h.project) && !isOfTool {
 			return fmt.Errorf("the commands name ~/%s, but their ~ is a private directory without your files; "+
 				"use a relative path instead (see kuberow docs environment)", name)
 		}
@@ -52,7 +51,7 @@ func (p place) namedPaths(text string) (names []string) {
 	for _, m := range homePath().FindAllStringSubmatch(text, -1) {
 		name := strings.TrimRight(m[1], ".,]`’") // in a message
 		top, _, _ := strings.Cut(name, "/")
-		if name != "" && !isPrivate(top) && !isInAny(name, caches) && p.userHas(name) {
+		if name != "" && !isNeverShared(top) && !isInAny(name, caches) && p.userHas(name) {
 			names = append(names, name)
 		}
 	}

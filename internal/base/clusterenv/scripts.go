@@ -2,9 +2,6 @@ package clusterenv
 
 import (
 	"bytes"
-	"cmp"
-	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,11 +12,12 @@ import (
 	"kuberow/internal/base/lazyregexp"
 )
 
-// A command cannot leave a user namespace, and cannot safely run twice. So whether it needs the fallback has to be
+// A command cannot leave a user namespace, and cannot safely run twice. So whether it works under the mount has to be
 // decided from its text. That is a guess, which [Home.Advice] and [ModeVariable] let the user correct.
 
 const (
-	maxScripts = 100
+	maxScripts    = 100
+	maxScriptSize = 1 << 20
 	// prefixWords matches what may stand before a program's name.
 	prefixWords = `(?:(?:if|then|else|do|while|until|exec|env|time|timeout|nice|nohup|xargs|\w*sh|\w+=[\w./]*|[-\d]\w*) +["']?)*`
 )
@@ -42,13 +40,9 @@ var (
 	// firstWord matches a word that is run, rather than one that is an argument.
 	firstWord = lazyregexp.New("(?m)(?:^|[;|&(`]|:-|sh -\\w*c [\"']?)[ \t@!]*" + prefixWords + `([\w./-]+)`)
 	// printedText matches what a script prints without passing it to another command.
-	printedText  = lazyregexp.New("(?m)\\b(?:echo|printf) [^;|&>(`\\n]*(;|&|>&|$)")
-	assignment   = lazyregexp.New(`(\w+)=["']?([^\s"';]+)`)
-	changesDir   = lazyregexp.New(`(?:\bcd| -C) +"?([^\s"';|&)]+)`)
-	kubeVariable = lazyregexp.New(`(?m)(\w+)=\S*/\.kube/?($|[\s"';}])`)
-	// homeEntry matches a path that ends directly in the home directory.
-	homeEntry     = lazyregexp.New(`(?m)(?:~|\$HOME|\$\{HOME\})"?/([^\s/"';|&<>():]+)/?(?:$|[\s"';|&<>():])`)
-	copyCommand   = lazyregexp.New(`\b(cp|mv|tar|rsync)\s[^;|&\n]*`)
+	printedText   = lazyregexp.New("(?m)\\b(?:echo|printf) [^;|&>(`\\n]*(;|&|>&|$)")
+	changesDir    = lazyregexp.New(`(?:\bcd| -C) +"?([^\s"';|&)]+)`)
+	kubeVariable  = lazyregexp.New(`(?m)(\w+)=\S*/\.kube/?($|[\s"';}])`)
 	needPrivilege = []string{"sudo", "doas", "pkexec", "podman", "buildah"} // the last two run newuidmap
 )
 
@@ -136,11 +130,8 @@ func (s scripts) program(word string) string {
 	return ""
 }
 
-// obstacle returns why the commands would not work with the mount, or nil.
-func (s scripts) obstacle(keepsPrivileges bool) error {
-	if s.removesKube() {
-		return errors.New("they remove or rename ~/.kube")
-	}
+// workUnderMount is false if the commands use a snap, or a program that needs setuid.
+func (s scripts) workUnderMount(keepsPrivileges bool) bool {
 	programs := []string{"helm", "kubectl"} // which compiled programs run too
 	for _, m := range firstWord().FindAllStringSubmatch(s.text, -1) {
 		programs = append(programs, m[1])
@@ -157,13 +148,19 @@ func (s scripts) obstacle(keepsPrivileges bool) error {
 		switch {
 		case missing != nil || info.IsDir():
 		case filepath.Base(path) == "snap": // even as root, a snap may leave the mount namespace
-			return fmt.Errorf("%s is a snap", name)
+			return false
 		case keepsPrivileges:
 		case info.Mode()&fs.ModeSetuid != 0 || slices.Contains(needPrivilege, filepath.Base(name)):
-			return fmt.Errorf("they use %s", name)
+			return false
 		}
 	}
-	return nil
+	return true
+}
+
+// needPrivateHome reports whether the mount alone is not enough: a mount point cannot be removed, and the user's
+// startup files could set KUBECONFIG.
+func (s scripts) needPrivateHome() bool {
+	return s.removesKube() || readsStartupFiles().MatchString(s.text)
 }
 
 func (s scripts) removesKube() bool {
@@ -174,27 +171,11 @@ func (s scripts) removesKube() bool {
 	return regexp.MustCompile(`(?m)\b(rm|rmdir|mv)( +-\S+)* +"?(` + path + `)/?"?($|[\s';|&)])`).MatchString(s.text)
 }
 
-// namedEntries returns the entries of the home directory that a text names as a whole.
-func namedEntries(text string) (names []string) {
-	for _, m := range homeEntry().FindAllStringSubmatch(text, -1) {
-		if !isPrivate(m[1]) && strings.Trim(m[1], ".") != "" {
-			names = append(names, m[1])
-		}
+// readSmallFile returns nil for anything else.
+func readSmallFile(path string) []byte {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxScriptSize {
+		return nil
 	}
-	return names
-}
-
-// copiedEntries returns patterns for the entries of the home directory that the commands may copy or move.
-func (s scripts) copiedEntries() (names []string) {
-	values := map[string]string{"HOME": "~"}
-	expand := func(text string) string {
-		return os.Expand(text, func(name string) string { return cmp.Or(values[name], lookup(s.env, name)) })
-	}
-	for _, m := range assignment().FindAllStringSubmatch(s.text, -1) {
-		values[m[1]] = expand(m[2])
-	}
-	for _, command := range copyCommand().FindAllString(s.text, -1) {
-		names = slices.Concat(names, namedEntries(expand(command)), scriptWord().FindAllString(command, -1))
-	}
-	return names
+	content, _ := os.ReadFile(path)
+	return content
 }

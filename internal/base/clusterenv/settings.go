@@ -92,7 +92,7 @@ func (h *privateHome) findSettings(env []string) (roots []string) {
 	slices.Sort(roots)
 	return slices.DeleteFunc(slices.Compact(roots), func(root string) bool {
 		top, _, _ := strings.Cut(root, "/")
-		return top == "." || isPrivate(top)
+		return top == "." || isNeverShared(top)
 	})
 }
 

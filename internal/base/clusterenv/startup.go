@@ -1,36 +1,38 @@
 package clusterenv
 
 import (
-	"cmp"
+	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"kuberow/internal/base/lazyregexp"
 )
 
-// warnOfStartupFiles reports the files that give KUBECONFIG another value even in a script.
-func (h *Home) warnOfStartupFiles(env []string) {
-	home := cmp.Or(h.PrivateDir(), h.real)
-	config := cmp.Or(lookup(env, "XDG_CONFIG_HOME"), filepath.Join(home, ".config"))
-	for _, file := range []struct{ shell, path string }{
-		{"bash", lookup(env, "BASH_ENV")},
-		{"zsh", filepath.Join(cmp.Or(lookup(env, "ZDOTDIR"), home), ".zshenv")},
-		{"fish", filepath.Join(config, "fish", "config.fish")},
-	} {
-		if overridesKubeconfig(string(readSmallFile(file.path))) {
-			h.warn("%s sets KUBECONFIG, so %s scripts can reach that cluster; set it there only if it is empty",
-				file.path, file.shell)
-		}
-	}
-}
+// A startup file can set KUBECONFIG again. A private home has none, and this file closes the other ways to one.
 
-// overridesKubeconfig looks for a line that starts with an assignment. A default, or a path in ~/.kube, is harmless.
-func overridesKubeconfig(text string) bool {
-	assignment := regexp.MustCompile(`^(export +|set( +-\S+)* +)?KUBECONFIG[= ]`)
-	harmless := regexp.MustCompile(`KUBECONFIG:?-|(~|HOME\}?)/\.kube/`)
-	for line := range strings.Lines(text) {
-		if assignment.MatchString(line) && !harmless.MatchString(line) {
-			return true
-		}
+// readsStartupFiles matches the shells that always read such files from HOME, and the options with which others do.
+var readsStartupFiles = lazyregexp.New(`(?m)(^|[\s/;|&('"])((fish|t?csh|pwsh|nu)($|[\s;|&)'"])|` +
+	`(ba|da|a|k|z)?sh( +-\S+)* +(-[a-zA-Z]*[il]|--login))`)
+
+// clients are the programs that a startup file may have replaced with a function for another cluster.
+var clients = []string{"kubectl", "helm", "kuberow"}
+
+// Clients returns the names whose aliases and functions an interactive shell must drop after its startup files.
+func Clients() []string { return clients }
+
+// withoutStartupFiles does what [Cluster.Unset] and [Cluster.Variables] cannot express.
+func withoutStartupFiles(env []string) []string {
+	for _, name := range clients {
+		env = without(env, "BASH_FUNC_"+name+"%%")
 	}
-	return false
+	// For sh, ENV is an absolute path. Scripts have a variable of the same name, as in ENV=staging.
+	file := os.Expand(lookup(env, "ENV"), func(name string) string { return lookup(env, name) })
+	if filepath.IsAbs(file) || strings.HasPrefix(file, "/") {
+		env = without(env, "ENV")
+	}
+	// The outermost bash reads ~/.bashrc even for -c, if it seems to have been started by sshd.
+	if level := lookup(env, "SHLVL"); level == "" || level == "0" {
+		env = with(env, "SHLVL", "1")
+	}
+	return env
 }

@@ -2,6 +2,7 @@ package clusterenv
 
 import (
 	"cmp"
+	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -86,4 +87,11 @@ func (h *privateHome) pointToTools(env, user []string) []string {
 		set("GOCACHE", filepath.Join(h.locate(user, cacheHome), "go-build"))
 	}
 	return env
+}
+
+// storesGoSetting reports whether "go env -w" has stored a value, which a variable of that name would override.
+func storesGoSetting(env []string, name string) bool {
+	dir, _ := os.UserConfigDir() // without it, there is no such file
+	settings, err := os.ReadFile(cmp.Or(lookup(env, "GOENV"), filepath.Join(dir, "go", "env")))
+	return err == nil && lookup(strings.Split(string(settings), "\n"), name) != ""
 }

@@ -183,7 +183,7 @@ func TestRealToolsFindWhatIsInstalled(t *testing.T) {
 // go env is the reference for where the user's caches are.
 func TestGoSharesOnlyItsCaches(t *testing.T) {
 	for _, variables := range []string{"", "XDG_CACHE_HOME=$HOME/cache GOPATH=$HOME/a:$HOME/b GOBIN=$HOME/bin"} {
-		user := with(newPrivateUser(t), "GOTOOLCHAIN", "local")
+		user := with(newUser(t), "GOTOOLCHAIN", "local")
 		mine := lookup(user, "HOME")
 		user = append(user, strings.Fields(strings.ReplaceAll(variables, "$HOME", mine))...)
 		shell(t, user, "go telemetry off")
@@ -198,10 +198,10 @@ func TestGoSharesOnlyItsCaches(t *testing.T) {
 }
 
 func TestNamedGoProgramIsCopied(t *testing.T) {
-	user := newPrivateUser(t)
-	shell(t, user, `mkdir -p ~/go/bin; cd ~/go/bin; printf '#!/bin/sh\n' | tee named >other; chmod +x named`)
+	user := newUser(t)
+	shell(t, user, `mkdir -p ~/go/bin; cd ~/go/bin; printf '#!/bin/sh\n' | tee named >other; chmod +x named other`)
 	const script = `bin=${GOPATH:-$HOME/go}/bin; $bin/named; test "$(cat $bin/named)" = "#!/bin/sh"
-		test "$(ls $bin)" = named; rm -r $bin`
+		grep -q launcher $bin/oth*; rm -r $bin`
 	for _, user := range [][]string{user, with(user, "GOPATH", lookup(user, "HOME")+"/go")} {
 		if warnings := runTest(t, user, script); warnings != "" {
 			t.Error(warnings)
@@ -211,7 +211,7 @@ func TestNamedGoProgramIsCopied(t *testing.T) {
 }
 
 func TestOtherVariablesStay(t *testing.T) {
-	user := newPrivateUser(t)
+	user := newUser(t)
 	mine := lookup(user, "HOME")
 	kept := []string{
 		"CHARTS=" + mine + "/dir", "XDG_DATA_HOME=" + mine + "-data", "XDG_CACHE_HOME=relative",

@@ -54,7 +54,7 @@ func open(ctx context.Context, o Options) (*drill, error) {
 
 func openDesk(ctx context.Context, o Options) (*play.Desk, error) {
 	return play.Open(ctx, play.Options{
-		Dir: o.Dir, PodSimulation: server.SimulateFull, SystemPods: o.Admin, BuiltIn: true,
+		Dir: o.Dir, PodSimulation: server.SimulateFull, SystemPods: o.Admin,
 		Config: func(c *server.Config) {
 			c.RecordRequests = !o.Admin // so that a denied request can be diagnosed
 			if o.Admin {

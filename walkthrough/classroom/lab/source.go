@@ -37,7 +37,6 @@ type Lab struct {
 	rubric     *submission.Rubric // replaces the files, for a lesson or drill
 	from       string             // the source; empty for a built-in lab
 	restricted bool               // its commands and its cluster must not affect the host
-	builtIn    bool
 }
 
 // spec is lab.yaml.
@@ -112,11 +111,7 @@ func OpenBuiltIn(name string) (*Lab, error) {
 	if err != nil || !slices.Contains(Names(), name) {
 		return nil, fmt.Errorf("lab %s not found; see kuberow lab list", name)
 	}
-	l, err := read(name, files, false)
-	if err == nil {
-		l.builtIn = true
-	}
-	return l, err
+	return read(name, files, false)
 }
 
 func holdsLab(ctx context.Context, path string) bool {

@@ -134,7 +134,6 @@ func (l *Lab) openDesk(ctx context.Context, student, dir string, existing bool) 
 	}
 	return play.Open(ctx, play.Options{
 		Dir: dir, Members: l.Members, SystemPods: l.SystemPods, Restricted: l.restricted, Config: configure,
-		BuiltIn: l.builtIn,
 	})
 }
 

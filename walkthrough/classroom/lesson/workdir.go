@@ -24,7 +24,6 @@ func (l *Lesson) options(dir string) play.Options {
 	}
 	return play.Options{
 		Dir: dir, Members: l.Members, PodSimulation: mode, SystemPods: l.SystemPods, Restricted: l.restricted,
-		BuiltIn: l.builtIn,
 		Confirm: l.confirm,
 		Config:  func(c *server.Config) { c.Isolated = l.isolated },
 	}

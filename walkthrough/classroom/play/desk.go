@@ -30,7 +30,6 @@ type Options struct {
 	PodSimulation string // full or ready; empty means ready, which exercises of earlier releases rely on
 	SystemPods    bool   // as kuberow serve --system-pods; it implies full
 	Restricted    bool   // Type rejects commands that could run host programs or write outside Dir
-	BuiltIn       bool   // the exercise is kuberow's own, so its commands need no file from the user's home directory
 
 	// Confirm, if set, decides on each such command at a desk that is not restricted.
 	Confirm func(command string) bool
@@ -44,7 +43,6 @@ type Desk struct {
 	portable   bool // the student may copy or zip dir
 	keepFiles  bool
 	restricted bool
-	builtIn    bool
 	confirm    func(command string) bool
 	several    bool
 	members    []*member // the first is the one that the desk's programs ask; a server that is alone is the only one
@@ -65,7 +63,6 @@ type member struct {
 // controllers, Raft faults, kubectl's context and the shell's history, and pods do not run while the cluster is closed.
 func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 	d := &Desk{dir: o.Dir, temporary: o.Dir == "", several: o.Members > 1, restricted: o.Restricted, confirm: o.Confirm}
-	d.builtIn = o.BuiltIn
 	if d.temporary {
 		d.dir, err = os.MkdirTemp("", "kuberow-")
 	} else {

@@ -39,7 +39,7 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 		if d.restricted || d.confirm != nil && !d.confirm(line) {
 			return "", 0, fmt.Errorf("%w; %w", unconfined, ErrRestricted)
 		}
-		done, err := d.PrepareScript(cmd)
+		done, err := d.prepareScript(cmd)
 		if err != nil {
 			return "", 0, err
 		}
