@@ -59,7 +59,7 @@ func labStart() *cobra.Command {
 				return lab.ErrManifests
 			}
 			if student == "" {
-				if student, err = askForName(c.InOrStdin(), c.ErrOrStderr(), l.SavedAttempts(c.Context())...); err != nil {
+				if student, err = askForName(c.Context(), c.InOrStdin(), c.ErrOrStderr(), l.SavedAttempts(c.Context())...); err != nil {
 					return err
 				}
 			}
@@ -72,7 +72,7 @@ func labStart() *cobra.Command {
 }
 
 // askForName offers the names of saved attempts. It does not offer the login name, which cloned machines share.
-func askForName(in io.Reader, out io.Writer, saved ...lab.SavedAttempt) (string, error) {
+func askForName(ctx context.Context, in io.Reader, out io.Writer, saved ...lab.SavedAttempt) (string, error) {
 	if in == os.Stdin && !screen.Of(os.Stdin).Terminal {
 		return "", errors.New("a student name is required; pass --student")
 	}
@@ -87,7 +87,18 @@ func askForName(in io.Reader, out io.Writer, saved ...lab.SavedAttempt) (string,
 	for {
 		fmt.Fprint(out, "Your full name or email address, as your teacher knows it: ")
 		var typed strings.Builder // Ask would escape the joiners and wide spaces of some scripts
-		_, ended := screen.Ask(io.TeeReader(in, &typed))
+		read := make(chan error, 1)
+		go func() {
+			_, err := screen.Ask(io.TeeReader(in, &typed))
+			read <- err
+		}()
+		var ended error
+		select {
+		case ended = <-read:
+		case <-ctx.Done():
+			fmt.Fprintln(out)
+			return "", ExitStatus(130)
+		}
 		name := strings.Join(strings.Fields(typed.String()), " ")
 		if name == "" && len(saved) == 1 && ended == nil {
 			return saved[0].Student, nil
@@ -104,8 +115,8 @@ func labCheck() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
 		Use: "check [LAB FOLDER]", Short: "Check your work, if the lab allows it",
-		Long: "Show which criteria your work meets, if the lab allows it. The exit status is 1 until it meets all.\n" +
-			"In a practice exam, show the time left.\n" +
+		Long: "Show which criteria your work meets, if the lab allows it. The exit status is 1 until it meets all\n" +
+			"but the manual ones. In a practice exam, show the time left.\n" +
 			"For a lab that is answered with manifests, name the lab and your folder.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {

@@ -28,7 +28,7 @@ Elsewhere, submit the %[1]s that you name, or else the last one that you solved.
 				return nil
 			}
 			if err == nil && student == "" {
-				student, err = askForName(c.InOrStdin(), c.ErrOrStderr())
+				student, err = askForName(c.Context(), c.InOrStdin(), c.ErrOrStderr())
 			}
 			if err != nil {
 				return err
