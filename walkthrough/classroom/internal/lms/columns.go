@@ -186,6 +186,11 @@ func (g *Gradebook) findColumn(c Column) (int, error) {
 	}
 	switch {
 	case len(found) == 1:
+		heading := g.rows[g.header].value(found[0])
+		if m := displayedAs().FindStringSubmatch(heading); m != nil {
+			return 0, fmt.Errorf("the column %q shows %s, not points; in Blackboard, "+
+				"display it as Score, and download the gradebook again", heading, m[1])
+		}
 		return found[0], nil
 	case len(found) > 1 && c.Only:
 		return 0, fmt.Errorf("several columns could hold the grade: %q; choose one with --column", g.headingsOf(found))

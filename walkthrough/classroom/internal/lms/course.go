@@ -133,6 +133,7 @@ func (f *filling) setMaximum(scale float64, report *Report) (note string) {
 		note = ", out of " + f.format(scale)
 	}
 	if f.added {
+		f.checkAdded(report)
 		if f.possible > 0 && scale > 0 {
 			f.set(f.possible, f.column, f.format(scale))
 		}

@@ -30,6 +30,7 @@ type Score struct {
 	Uploader Uploader
 	Points   float64
 	Ungraded bool
+	Withheld bool   // it has no score until the teacher decides a criterion
 	Person   Person // from a roster, if there is one; its accounts outrank Student
 	Absent   bool   // a zero for missing work, which replaces no score
 	Clone    bool   // Student is the name of a folder or archive, which may have a prefix before the username
@@ -149,11 +150,22 @@ func (g *Gradebook) matchEach(scores []Score, report *Report, use func(*student,
 		for _, score := range matched[s] {
 			if n := len(matched[s]); n > 1 {
 				report.unresolved(score, fmt.Sprintf("one of %d submissions that match %s", n, s.label))
+			} else if score.Withheld {
+				g.withhold(s, score, report)
 			} else {
 				use(s, score)
 			}
 		}
 	}
+}
+
+// withhold changes no cell, so it points out a score that the gradebook already has.
+func (g *Gradebook) withhold(s *student, score Score, report *Report) {
+	reason := "the score of " + s.label + " is withheld until you decide"
+	if old := g.rows[s.row].value(g.column); old != "" && old != "-" {
+		reason += fmt.Sprintf("; the gradebook still has %q", old)
+	}
+	report.unresolved(score, reason)
 }
 
 func (r *Report) unresolved(score Score, reason string) {
@@ -188,14 +200,14 @@ func (g *Gradebook) enter(s *student, score Score, text string, report *Report) 
 func (g *Gradebook) checkColumn(total float64, text string, report *Report) {
 	if g.added {
 		report.warn("added the column %q; to fill in an existing one, pass --column", report.Column)
+		g.checkAdded(report)
 		if g.possible > 0 {
 			g.set(g.possible, g.column, text)
 		}
 		return
 	}
 	if stated := g.Maximum(); stated > 0 && stated != total {
-		report.warn("the gradebook's maximum is %v, but the lab's is %s; to scale the scores, pass --scale auto",
-			stated, text)
+		report.warn("the gradebook's maximum is %v, but the scores are out of %s", stated, text)
 	}
 	g.checkDisplay(report)
 }
@@ -205,12 +217,20 @@ func (g *Gradebook) checkDisplay(report *Report) {
 	if g.possible > 0 && g.rows[g.possible].value(g.column) == "(read only)" {
 		report.warn("the column %q is read-only in Canvas; choose an assignment's column", report.Column)
 	}
-	if m := displayedAs().FindStringSubmatch(report.Column); m != nil {
-		report.warn("Blackboard shows this column as %s, but it now holds points; display it as Score", m[1])
+}
+
+// checkAdded warns of a new column that the LMS will not import as points.
+func (g *Gradebook) checkAdded(report *Report) {
+	if slices.ContainsFunc(g.rows[g.header].cells, blackboardColumn().MatchString) {
+		report.warn("Blackboard imports a new column as text, worth 0 points; " +
+			"create it in the Grade Center, and download the gradebook again")
 	}
 }
 
-var displayedAs = lazyregexp.New(`\[Total Pts: [\d.,]+ (Percentage|Letter|Complete/Incomplete)\]`)
+var (
+	blackboardColumn = lazyregexp.New(`\[Total Pts:|\]\s*\|\d+`)
+	displayedAs      = lazyregexp.New(`\[Total Pts: [\d.,]+ (Percentage|Letter|Complete/Incomplete)\]`)
+)
 
 // Maximum returns the highest score that the gradebook states for the column, or 0.
 func (g *Gradebook) Maximum() float64 {

@@ -22,6 +22,8 @@ type student struct {
 	hasName bool
 	keys    []string          // every way to refer to the student, as key returns it
 	ids     map[string]string // by Uploader.System
+
+	spellings []string // the names, as spelling returns them
 }
 
 var (
@@ -50,6 +52,28 @@ func key(text string) string {
 	return fold(text)
 }
 
+// spelling is a name with its accents and its words, but without its case and commas.
+func spelling(name string) string {
+	return norm.NFC.String(cases.Fold().String(strings.Join(strings.Fields(strings.ReplaceAll(name, ",", " ")), " ")))
+}
+
+// spelledExactly tells apart rows such as José and Jose. It keeps all of them unless the names spell exactly one.
+func spelledExactly(rows []*student, names ...string) []*student {
+	var exact []*student
+	for _, s := range rows {
+		if slices.ContainsFunc(s.keys, isUnreadable) { // it may be spelled in any way
+			return rows
+		}
+		if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(s.spellings, spelling(name)) }) {
+			exact = append(exact, s)
+		}
+	}
+	if len(exact) == 1 {
+		return exact
+	}
+	return rows
+}
+
 func isUnreadable(text string) bool { return strings.ContainsRune(text, unicode.ReplacementChar) }
 
 // resembles reports whether a folded value with unreadable letters may be another one, as "zo\uFFFDli" may be "zoeli".
@@ -74,7 +98,9 @@ func (s *student) surelyHas(k string) bool { return !isUnreadable(k) && slices.C
 func (s *student) addName(name string) {
 	words := strings.Fields(strings.ReplaceAll(name, ",", " "))
 	for i := range words {
-		s.keys = append(s.keys, key(strings.Join(slices.Concat(words[i:], words[:i]), " ")))
+		rotated := strings.Join(slices.Concat(words[i:], words[:i]), " ")
+		s.keys = append(s.keys, key(rotated))
+		s.spellings = append(s.spellings, spelling(rotated))
 	}
 }
 
@@ -165,6 +191,9 @@ func (g *Gradebook) uploaders(u Uploader) (rows []*student, byID bool) {
 				return s.hasName && !slices.Contains(s.keys, key(name)) // then it may be a first name
 			})
 		}
+		if len(rows) == 0 && u.System == gradescope { // the gradebook may have numbers, but no email addresses
+			rows = g.named(u.ID)
+		}
 		return rows, false
 	}
 	if u.System == blackboard { // the longest username that ends the ID
@@ -230,6 +259,7 @@ func (g *Gradebook) match(score Score) ([]*student, error) {
 	case len(uploaders) > 0:
 		return uploaders, fmt.Errorf("it names %s, but was uploaded by %s", labels(rows), labels(uploaders))
 	}
+	rows = spelledExactly(rows, score.Student, score.Uploader.Name)
 	switch len(rows) {
 	case 0:
 		return nil, fmt.Errorf("no row matches %q", score.Student)

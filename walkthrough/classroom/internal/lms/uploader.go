@@ -1,5 +1,5 @@
 // Package lms understands the file names and gradebooks of learning management systems: Moodle, Canvas,
-// Blackboard, Brightspace, ILIAS and GitHub Classroom.
+// Blackboard, Brightspace, ILIAS, Gradescope and GitHub Classroom.
 package lms
 
 import (
@@ -23,6 +23,7 @@ const (
 	brightspace = "Brightspace"
 	ilias       = "ILIAS"
 	github      = "GitHub Classroom"
+	gradescope  = "Gradescope"
 )
 
 var (
@@ -32,7 +33,7 @@ var (
 	// The assignment and the username can both contain underscores, so together they are the ID.
 	blackboardName = lazyregexp.New(`^(.+?_[^_]+)_attempt_\d{4}(?:-\d\d){5}_`)
 	// User ID, assignment ID, a name that may begin with the username, and a date in the teacher's language
-	brightspaceName = lazyregexp.New(`^(\d+)-\d+ - (.+?) ?- [^-]*\d{4}`)
+	brightspaceName = lazyregexp.New(`^(\d+)-\d+ - (.+?) ?- ([^-]*\d{4}.*)`)
 	// A folder: last name, first name, login and user ID
 	iliasName = lazyregexp.New(`(?:^|/)[^_/]+_[^_/]+_([^/]+)_(\d+)/`)
 )

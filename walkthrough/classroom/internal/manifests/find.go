@@ -24,6 +24,9 @@ type Submission struct {
 	// Paths are files, folders or archives, and may lead into an archive. They are bytes because JSON, in which they
 	// reach another process, would alter a name that is not UTF-8.
 	Paths [][]byte
+
+	Earlier []string // the sources of the attempts that it supersedes
+	Refused string   // why it cannot be graded
 }
 
 // Source returns the path under which the submission is reported.
@@ -40,10 +43,10 @@ func One(from string) Submission {
 	}
 	uploader := lms.UploaderOf(name)
 	student := cmp.Or(uploader.Name, archive.TrimExtension(name))
-	return Submission{student, uploader, [][]byte{[]byte(filepath.ToSlash(from))}}
+	return Submission{Student: student, Uploader: uploader, Paths: [][]byte{[]byte(filepath.ToSlash(from))}}
 }
 
-// Containing is One, except that for a file of an LMS's download, it adds the other files of the same account.
+// Containing is One, except that for a file of an LMS's download, it adds the other files of the same attempt.
 func Containing(ctx context.Context, from, tempDir string) (Submission, error) {
 	one := One(from)
 	if one.Uploader.ID == "" {
@@ -54,7 +57,7 @@ func Containing(ctx context.Context, from, tempDir string) (Submission, error) {
 		return one, err
 	}
 	students, _ := l.divide()
-	if i := indexOfAccount(students, one.Uploader); i >= 0 {
+	if i := indexOfAttempt(students, one); i >= 0 {
 		return students[i], nil
 	}
 	return one, nil
@@ -90,6 +93,9 @@ func (r Roster) isClass(l listing, folders []Submission) bool {
 // the roster is a class, unless it matches a student itself.
 func (r Roster) Find(ctx context.Context, from, tempDir string) (found []Submission, others []string, err error) {
 	whole := One(from)
+	if found, err = inGradescopeExport(ctx, whole, tempDir); found != nil || err != nil {
+		return found, nil, err
+	}
 	mayBeClass := whole.Uploader.ID == "" && r.Matches(whole) == 0
 	dir := whole.Source()
 	for range maxWrappers + 1 {
@@ -98,6 +104,12 @@ func (r Roster) Find(ctx context.Context, from, tempDir string) (found []Submiss
 			return nil, nil, err
 		}
 		found, others = l.divide()
+		if l.isGradescopeExport() {
+			found, err = withSubmitters(ctx, dir, tempDir, found)
+			isMetadata := func(file string) bool { return path.Base(file) == lms.GradescopeMetadata }
+			return found, slices.DeleteFunc(others, isMetadata), err
+		}
+		found = latestAttempts(found)
 		if mayBeClass && r.isClass(l, found) {
 			return found, others, nil
 		}
@@ -161,7 +173,7 @@ func (l listing) isRepository() bool {
 	return hasProjectFile && !mostlyProjects
 }
 
-// divide gives each folder or archive to a student. The files of one LMS account stay together.
+// divide gives each folder or archive to a student. The files of one attempt in an LMS stay together.
 func (l listing) divide() (students []Submission, others []string) {
 	for _, name := range slices.Sorted(maps.Keys(l.entries)) {
 		e := l.entries[name]
@@ -175,7 +187,7 @@ func (l listing) divide() (students []Submission, others []string) {
 		anonymousFile := !e.container && s.Uploader.ID == ""
 		if e.link || anonymousFile || strings.HasPrefix(name, ".") {
 			others = append(others, s.Source())
-		} else if i := indexOfAccount(students, s.Uploader); i >= 0 && lms.UploaderOf(name).ID != "" {
+		} else if i := indexOfAttempt(students, s); i >= 0 && lms.UploaderOf(name).ID != "" {
 			students[i].Paths = append(students[i].Paths, s.Paths...)
 		} else {
 			students = append(students, s)
@@ -184,9 +196,12 @@ func (l listing) divide() (students []Submission, others []string) {
 	return students, others
 }
 
-func indexOfAccount(students []Submission, u lms.Uploader) int {
+func indexOfAttempt(students []Submission, one Submission) int {
+	u := one.Uploader
+	attempt := lms.AttemptOf(path.Base(one.Source()))
 	return slices.IndexFunc(students, func(s Submission) bool {
-		return u.ID != "" && s.Uploader.ID == u.ID && s.Uploader.Name == u.Name
+		sameAccount := u.ID != "" && s.Uploader.ID == u.ID && s.Uploader.Name == u.Name
+		return sameAccount && lms.AttemptOf(path.Base(s.Source())) == attempt
 	})
 }
 

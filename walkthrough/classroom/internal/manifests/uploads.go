@@ -20,7 +20,7 @@ func (s Submission) restoreNames(files *Files) {
 		if _, isFile := files.Content[name]; !isFile || original == "" {
 			continue
 		}
-		if uploaded[original] != "" { // only the prefixes tell several attempts apart
+		if uploaded[original] != "" { // only the prefixes tell them apart
 			return
 		}
 		uploaded[original] = name
