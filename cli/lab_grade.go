@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,7 +18,7 @@ import (
 type gradeOptions struct {
 	csv, json, gradescope  bool
 	roster, column, output string
-	scale                  string
+	scale, decisions       string
 	timeout                time.Duration
 }
 
@@ -37,6 +38,7 @@ EXERCISE is what was assigned:
 		Example: `  kuberow lab grade repair submissions.zip --roster gradebook.csv
   kuberow lab grade repair monday/ --csv > monday.csv
   kuberow lab grade repair monday/ada.handin
+  kuberow lab grade repair monday/ --decisions decisions.csv
   kuberow lab grade lesson-19 monday/
   kuberow lab grade ./shop shop-submissions/`,
 		Args: exactly(2, "an exercise and a file or folder of submissions"),
@@ -49,7 +51,8 @@ EXERCISE is what was assigned:
 	f.StringVar(&o.roster, "roster", "", "Fill in a copy of this exported gradebook (CSV), and list missing students")
 	f.StringVar(&o.column, "column", "", "Gradebook column to fill in (default: the lab's name, Grade, or a new one)")
 	f.StringVarP(&o.output, "output", "o", "", "New file for the filled-in gradebook (default: ROSTER-graded.csv)")
-	f.StringVar(&o.scale, "scale", "", "Scale the scores to this maximum, or with auto, to the gradebook's")
+	f.StringVar(&o.scale, "scale", "auto", "Scale the scores to this maximum; auto is the gradebook's, if it states one")
+	f.StringVar(&o.decisions, "decisions", "", "Apply your points and overrides from this CSV file, and add rows to fill in")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Second, "Time limit for grading one submission")
 	c.MarkFlagsMutuallyExclusive("csv", "json", "gradescope")
 	c.MarkFlagsMutuallyExclusive("roster", "gradescope")
@@ -78,11 +81,25 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	var decisions *lab.Decisions
+	if o.decisions != "" {
+		if decisions, err = lab.OpenDecisions(o.decisions, args[1]); err != nil {
+			return err
+		}
+	}
 	class, err := o.grade(c, l, gradebook, args[1])
 	if o.gradescope && errors.Is(err, lab.ErrNoSubmissions) { // the student's mistake, which results.json explains
 		c.PrintErrln(err)
 		class = &lab.Class{}
 		err = nil
+	}
+	if err == nil && decisions != nil {
+		err = l.Decide(c.Context(), class, decisions)
+	}
+	var afterReport strings.Builder
+	var notUpdated error // a spreadsheet may have locked the file, which changes no score
+	if err == nil && decisions != nil {
+		notUpdated = decisions.Update(class, &afterReport)
 	}
 	if err == nil && maximum > 0 {
 		err = class.Scale(maximum)
@@ -96,7 +113,19 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 	if gradebook != nil {
 		err = gradebook.Fill(class, c.ErrOrStderr())
 	}
-	return errors.Join(class.Err(), err)
+	c.PrintErr(afterReport.String())
+	o.explainUndecided(c, class)
+	return errors.Join(class.Err(), err, notUpdated)
+}
+
+func (o *gradeOptions) explainUndecided(c *cobra.Command, class *lab.Class) {
+	switch {
+	case o.gradescope || !class.HasUndecided():
+	case o.decisions == "":
+		c.PrintErrln("\nSome scores are withheld. To decide them, add --decisions decisions.csv, and fill in that file.")
+	default:
+		c.PrintErrf("\nSome scores are withheld. Fill in the points in %s, and run this command again.\n", o.decisions)
+	}
 }
 
 func (o *gradeOptions) grade(c *cobra.Command, l *lab.Lab, gradebook *lab.Gradebook, path string) (*lab.Class, error) {
@@ -113,12 +142,8 @@ func (o *gradeOptions) grade(c *cobra.Command, l *lab.Lab, gradebook *lab.Gradeb
 // maximum returns what --scale asks for, or 0.
 func (o *gradeOptions) maximum(gradebook *lab.Gradebook) (float64, error) {
 	switch points, err := strconv.ParseFloat(o.scale, 64); {
-	case o.scale == "":
-		return 0, nil
 	case o.scale == "auto" && gradebook == nil:
-		return 0, Usage("--scale auto requires --roster")
-	case o.scale == "auto" && gradebook.Maximum() == 0:
-		return 0, Usage("%s states no maximum for the grade column; pass a number, such as --scale 100", o.roster)
+		return 0, nil
 	case o.scale == "auto":
 		return gradebook.Maximum(), nil
 	case err == nil && points >= 0.01 && points <= 1e6:

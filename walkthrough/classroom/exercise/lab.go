@@ -111,6 +111,10 @@ func (e labExercise) Handout([]byte) ([]byte, error) {
 	if e.lab.Manifests {
 		return nil, lab.ErrManifests
 	}
+	if e.lab.HasManualCriteria() {
+		return nil, fmt.Errorf("%s has a manual criterion, which a hosted class cannot decide; "+
+			"remove it, and override the scores instead", e.lab.Name)
+	}
 	return e.packed, nil
 }
 

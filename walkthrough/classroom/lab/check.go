@@ -60,6 +60,7 @@ func (l *Lab) checker() *Lab {
 	c.files = maps.Clone(l.files)
 	c.files["grade.sql"] = l.checkQuery()
 	c.criteria = l.checkCriteria()
+	c.HiddenPoints = l.hiddenPoints()
 	c.Handout = false
 	c.checking = true
 	return &c
@@ -103,5 +104,6 @@ func Check(ctx context.Context, dir string, settled func(context.Context, int64)
 	if err != nil {
 		return nil, err
 	}
+	class.Handins[0].hiddenPoints = l.hiddenPoints()
 	return &class.Handins[0], nil
 }

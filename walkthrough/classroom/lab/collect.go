@@ -3,6 +3,7 @@ package lab
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -21,13 +22,18 @@ var ErrNoSubmissions = errors.New("no submissions found")
 type upload struct {
 	path     string // of a temporary copy
 	source   string
+	inner    string // the part of source within the download
+	digest   string
 	uploader lms.Uploader
 }
 
 // collect copies the submissions in a file, folder or archive to dir, under numbers instead of their untrusted names.
 func collect(ctx context.Context, from, dir string) (uploads []upload, skipped []Skipped, err error) {
 	skipped, err = search(ctx, from, dir, func(f found) error {
-		u := upload{filepath.Join(dir, fmt.Sprint(len(uploads), submission.Suffix)), f.path, lms.UploaderOf(f.inner)}
+		u := upload{
+			path: filepath.Join(dir, fmt.Sprint(len(uploads), submission.Suffix)), source: f.path, inner: f.inner,
+			digest: fmt.Sprintf("%x", sha256.Sum256(f.data)), uploader: lms.UploaderOf(f.inner),
+		}
 		uploads = append(uploads, u)
 		return os.WriteFile(u.path, f.data, 0o600)
 	})
@@ -41,6 +47,24 @@ func collect(ctx context.Context, from, dir string) (uploads []upload, skipped [
 			ErrNoSubmissions, from, submission.Suffix, strings.TrimRight(list.String(), "\n"))
 	}
 	return uploads, skipped, nil
+}
+
+const laterAttempt = "superseded by a later attempt"
+
+// latestAttempts goes by the dates of the LMS. Without them, [Class.addLatest] goes by the clusters' histories.
+func latestAttempts(uploads []upload) (latest []upload, earlier []Skipped) {
+	var paths []string
+	for _, u := range uploads {
+		paths = append(paths, u.inner)
+	}
+	for i, standing := range lms.Standings(paths) {
+		if standing == lms.Superseded {
+			earlier = append(earlier, Skipped{File: uploads[i].source, Reason: laterAttempt})
+		} else {
+			latest = append(latest, uploads[i])
+		}
+	}
+	return latest, earlier
 }
 
 // series identifies the submissions that certainly come from one student, or is empty. A name alone is not enough,
@@ -75,7 +99,10 @@ func (c *Class) addLatest(verdicts []verdict) {
 		if best := latest[v.series()]; best == nil || best == &verdicts[i] {
 			c.Handins = append(c.Handins, v.Handin)
 		} else {
-			reason := fmt.Sprintf("superseded by %s; it scored %s", best.Handin.File, formatPoints(v.Handin.Score()))
+			reason := "superseded by " + best.Handin.File
+			if v.Handin.hasScore() {
+				reason += "; it scored " + v.Handin.outOf()
+			}
 			c.Skipped = append(c.Skipped, Skipped{File: v.Handin.File, Reason: reason})
 		}
 	}

@@ -30,6 +30,9 @@ func (l *Lab) parseCriteria() (err error) {
 	if l.criteria, err = criteria.Parse(l.files["lab.yaml"], options); err != nil {
 		return err
 	}
+	if l.HasManualCriteria() && l.PracticeMinutes > 0 {
+		return errors.New("a practice exam cannot have a manual criterion, because no teacher grades it")
+	}
 	for word, source := range l.Names {
 		if source.Query != "" && !l.Manifests && mentions(l.criteria, word) {
 			return fmt.Errorf("criteria cannot use the name %s, because the grader runs no query for a name", word)
@@ -76,13 +79,32 @@ func (l *Lab) checkCriteria() []criteria.Criterion {
 	return nil
 }
 
-func (a *attempt) resultOf(c criteria.Criterion, seen ...criteria.Observation) Result {
+// hiddenPoints returns how much more the grade is worth than the check, or 0 if that is not known.
+func (l *Lab) hiddenPoints() float64 {
+	if l.HiddenPoints != 0 || l.files["check.sql"] != nil { // only running the queries would compare them
+		return l.HiddenPoints
+	}
+	var points float64
+	for _, c := range l.criteria {
+		if c.Hidden {
+			points += max(0, c.Points)
+		}
+	}
+	return round(points)
+}
+
+func (a *attempt) blankResult(c criteria.Criterion) Result {
 	r := Result{Criterion: c.Name, Hint: a.names.Replace(c.Hint)}
-	r.Passed, r.Seen, r.Details = criteria.Combine(seen...)
 	r.setWorth(c.Points)
 	if title := a.names.Replace(c.Name); title != c.Name {
 		r.Title = title
 	}
+	return r
+}
+
+func (a *attempt) resultOf(c criteria.Criterion, seen ...criteria.Observation) Result {
+	r := a.blankResult(c)
+	r.Passed, r.Seen, r.Details = criteria.Combine(seen...)
 	if common := a.words.Replace(r.Seen); common != r.Seen {
 		r.CommonSeen = common
 	}
@@ -93,7 +115,7 @@ func (a *attempt) resultOf(c criteria.Criterion, seen ...criteria.Observation) R
 func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Result, doubt, err error) {
 	nowhere := func(*criteria.Object, criteria.Difference) manifests.Location { return manifests.Location{} }
 	session := criteria.NewSession(a.criteria)
-	for _, c := range a.criteria {
+	for _, c := range a.automaticCriteria() {
 		if reason, isBlocked := session.Blocked(c); isBlocked {
 			results = append(results, a.resultOf(c, reason))
 			continue
@@ -109,7 +131,7 @@ func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Re
 		}
 		results = append(results, a.resultOf(c, seen...))
 	}
-	return results, doubt, nil
+	return a.withManual(results), doubt, nil
 }
 
 // withQuery appends the rows of grade.sql, if the lab has one, to the results of its criteria.

@@ -6,7 +6,7 @@
 //
 //	Student  start.go, starter.go, check.go, handin.go
 //	Author   new.go, try.go, pack.go
-//	Grader   collect.go, grade.go, judge.go, report.go, export.go, gradebook.go, inspect.go, receipt.go
+//	Grader   collect.go, grade.go, judge.go, report.go, export.go, gradebook.go, decisions.go, inspect.go, receipt.go
 //
 // A lab can instead be answered with a repository of manifests, which package manifestgrade grades (manifests.go).
 //

@@ -25,21 +25,26 @@ func (c *Class) CSV(out io.Writer) error {
 		row := make([]string, 2+len(criteria))
 		row[0] = cell(h.Student)
 		maximum := ""
-		if h.Results != nil {
+		if h.hasScore() {
 			row[1] = formatPoints(h.Score())
+		}
+		if h.hasScore() || h.withheld() {
 			maximum = formatPoints(h.maximum())
 		}
 		var feedback []string
 		for i, r := range h.Results {
 			row[2+i] = formatPoints(r.earned())
-			if !r.Passed {
+			if r.undecided() || r.worth() == 0 {
+				row[2+i] = r.status()
+			}
+			if !r.met() || r.Awarded != nil {
 				feedback = append(feedback, strings.TrimSuffix(r.title()+": "+r.feedback(" | "), ": "))
 			}
 		}
 		feedback = slices.Concat(h.causes(), feedback, h.remarks(), h.gradedBy())
 		notes := slices.Concat(h.Notes, h.reviews())
 		rows = append(rows, append(row,
-			cell(h.Refused), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(notes...)))
+			cell(h.whyNoScore()), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(notes...)))
 	}
 	return csv.NewWriter(out).WriteAll(rows)
 }
@@ -95,14 +100,14 @@ type gradescopeTest struct {
 	Number   string  `json:"number"`
 	Score    float64 `json:"score"`
 	MaxScore float64 `json:"max_score"`
-	Status   string  `json:"status"`
+	Status   string  `json:"status,omitempty"`
 	Output   string  `json:"output"`
 
 	Visibility string `json:"visibility,omitempty"` // Gradescope hides the total while any test is hidden
 }
 
 // Gradescope prints results.json for one student's upload. An invalid upload scores 0, with an explanation.
-// If the checker failed, it prints nothing, so that no score is recorded.
+// If the checker failed, it prints nothing, so that no score is recorded. Undecided criteria hide the total.
 func (c *Class) Gradescope(out io.Writer) error {
 	if err := c.Err(); err != nil {
 		return err
@@ -112,25 +117,24 @@ func (c *Class) Gradescope(out io.Writer) error {
 	case len(c.Handins) != 1:
 		results.Output = fmt.Sprintf("Found %d submissions. Upload the one %s file that kuberow lab submit wrote.",
 			len(c.Handins), submission.Suffix)
-	case c.Handins[0].Results == nil:
+	case c.Handins[0].Results == nil && !c.Handins[0].hasScore():
 		results.Output = "Not graded: " + c.Handins[0].Refused
 	default:
 		h := &c.Handins[0]
 		results.Score = h.Score()
-		results.Output = strings.Join(append([]string{"Submitted by " + h.Student}, h.Notes...), "\nNote: ")
+		results.Output = strings.Join(append([]string{"Submitted by " + h.Student}, h.Notes...), "\nNote: ") + c.openTests(h)
 		for i, r := range slices.Concat(h.Results, c.onlyChecked) {
 			if i >= len(h.Results) {
 				r.setWorth(0)
 			}
-			test := gradescopeTest{r.title(), strconv.Itoa(i + 1), r.earned(), r.worth(), "failed", r.feedback("\n"), ""}
-			if r.Passed {
-				test.Status = "passed"
+			test := gradescopeTest{r.title(), strconv.Itoa(i + 1), r.earned(), r.worth(), r.status(), r.feedback("\n"), ""}
+			if r.undecided() {
+				test.Status = ""
+				test.Output = strings.TrimSpace("Undecided: " + r.Review + "\n" + test.Output)
 			}
-			if slices.Contains(c.hidden, r.Criterion) {
+			isOpen := r.undecided() && h.withheld() && i < len(h.Results)
+			if isOpen || slices.Contains(c.hidden, r.Criterion) {
 				test.Visibility = "after_published"
-			}
-			if r.Review != "" {
-				test.Output += "\nMarked for review: " + r.Review
 			}
 			results.Tests = append(results.Tests, test)
 		}
@@ -140,4 +144,24 @@ func (c *Class) Gradescope(out io.Writer) error {
 		results.Output = strings.Join(slices.Concat([]string{results.Output}, h.allFindings(), h.gradedBy()), "\n")
 	}
 	return printJSON(out, results)
+}
+
+// openTests names the undecided criteria, whose tests a student cannot see. It only counts the hidden ones.
+func (c *Class) openTests(h *Handin) string {
+	if !h.withheld() {
+		return ""
+	}
+	text := "\nThere is no total until the teacher has decided:"
+	hidden := 0
+	for _, r := range h.Results {
+		if r.undecided() && slices.Contains(c.hidden, r.Criterion) {
+			hidden++
+		} else if r.undecided() {
+			text += fmt.Sprintf("\n- %s (%s): %s", r.title(), plural(r.worth(), "point"), r.Review)
+		}
+	}
+	if hidden > 0 {
+		text += "\n- " + plural(float64(hidden), "hidden test")
+	}
+	return text
 }

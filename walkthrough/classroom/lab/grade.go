@@ -52,11 +52,12 @@ func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progre
 	if err != nil {
 		return nil, err
 	}
+	uploads, earlier := latestAttempts(uploads)
 	verdicts, err := l.gradeAll(ctx, dir, uploads, each, progress)
 	if err != nil {
 		return nil, err
 	}
-	class := &Class{Lab: l.Name, Skipped: skipped}
+	class := &Class{Lab: l.Name, Skipped: append(skipped, earlier...)}
 	class.addLatest(verdicts)
 	class.agree()
 	class.findCopies()
@@ -112,6 +113,7 @@ func (l *Lab) gradeAll(
 		})
 		h := &v.Handin
 		h.Student, h.File, h.Uploader = cmp.Or(h.Student, u.uploader.Name, studentOf(u.source)), u.source, u.uploader
+		h.digest = u.digest
 		return v
 	})
 }

@@ -51,18 +51,17 @@ func (g *Gradebook) Maximum() float64 { return g.book.Maximum() }
 
 // Fill writes the copy with the scores of a class, and reports to log what it could not fill in.
 func (g *Gradebook) Fill(c *Class, log io.Writer) error {
-	if c.sample().Results == nil {
+	if c.sample().Results == nil && c.maximum() == 0 {
 		return fmt.Errorf("%s was not written, because no submission could be graded", g.output)
 	}
 	var scores []lms.Score
 	for _, h := range c.Handins {
 		scores = append(scores, lms.Score{
-			Student: h.Student, File: h.File, Uploader: h.Uploader, Points: h.Score(), Ungraded: h.Results == nil,
-			Clone: g.clones && h.Uploader.ID == "",
+			Student: h.Student, File: h.File, Uploader: h.Uploader, Points: h.Score(),
+			Ungraded: h.Results == nil && !h.hasScore(), Withheld: h.withheld(), Clone: g.clones && h.Uploader.ID == "",
 		})
 	}
-	section(log, "scores with marks: review them before importing", c.byStudent((*Handin).pointsToReview))
-	return g.Enter(scores, c.sample().maximum(), log)
+	return g.Enter(scores, c.maximum(), log)
 }
 
 // Enter is [Gradebook.Fill] for scores that need not come from the grader. They are out of maximum.

@@ -38,26 +38,6 @@ func (h *Handin) gradedBy() []string {
 	return []string{"Graded by " + h.Grader + "."}
 }
 
-// reviews returns a line for each criterion that the teacher should decide.
-func (h *Handin) reviews() (lines []string) {
-	for _, r := range h.Results {
-		if r.Review != "" {
-			lines = append(lines, fmt.Sprintf("review %q: %s", r.title(), r.Review))
-		}
-	}
-	return lines
-}
-
-// pointsToReview returns a line that says how much of the score has marks, if any has.
-func (h *Handin) pointsToReview() []string {
-	marked := Handin{Results: slices.DeleteFunc(slices.Clone(h.Results), func(r Result) bool { return r.Review == "" })}
-	if len(marked.Results) == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("scored %s; the marks concern %s",
-		formatPoints(h.Score()), plural(marked.maximum(), "point"))}
-}
-
 // byStudent puts the student's name before each of their lines.
 func (c *Class) byStudent(linesOf func(*Handin) []string) (lines []string) {
 	for _, h := range c.Handins {
@@ -74,7 +54,6 @@ func (c *Class) printFindings(out io.Writer) {
 		fmt.Fprintf(out, "\ncheck images in lab.yaml: most submissions declare other ports for %s\n",
 			plain(strings.Join(c.doubtedImages, ", "), 1000))
 	}
-	section(out, "marked for your review", c.byStudent((*Handin).reviews))
 	section(out, "manifests that were not applied", c.byStudent(func(h *Handin) []string {
 		if h.Results == nil {
 			return h.allFindings()

@@ -41,7 +41,7 @@ func (l *Lab) tryManifests(ctx context.Context, answers []answer, out io.Writer)
 	}
 	var early []string
 	for _, r := range empty.Results {
-		if r.Passed {
+		if r.met() {
 			early = append(early, r.Criterion)
 		}
 	}

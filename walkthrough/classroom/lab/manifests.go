@@ -97,6 +97,9 @@ func (l *Lab) CheckFolder(ctx context.Context, path string) (*Handin, error) {
 	if err != nil {
 		return nil, err
 	}
+	if l.checking {
+		class.Handins[0].hiddenPoints = l.HiddenPoints
+	}
 	return &class.Handins[0], nil
 }
 
@@ -124,6 +127,11 @@ func (l *Lab) gradeManifests(
 	class, err := l.gradeTasks(ctx, tasks, each, progress)
 	if err != nil {
 		return nil, err
+	}
+	for _, s := range found {
+		for _, file := range s.Earlier {
+			class.Skipped = append(class.Skipped, Skipped{File: file, Reason: laterAttempt})
+		}
 	}
 	for _, file := range others {
 		class.Skipped = append(class.Skipped, Skipped{File: file, Reason: "not a student's folder, archive or upload"})
@@ -153,6 +161,7 @@ func (l *Lab) gradeTasks(
 		v.Handin.File = tasks[i].Submission.Source()
 		v.Handin.Uploader = tasks[i].Submission.Uploader
 		v.Handin.Grader = grader
+		v.Handin.repository = &tasks[i].Submission
 		class.Handins = append(class.Handins, v.Handin)
 	}
 	class.agree()
@@ -177,6 +186,9 @@ func (l *Lab) runManifestTasks(
 	}
 	return judgeAll(ctx, len(tasks), progress, func(i int) verdict {
 		t := tasks[i]
+		if t.Submission.Refused != "" {
+			return verdict{Handin: Handin{Student: t.Submission.Student, Refused: t.Submission.Refused}}
+		}
 		t.Start = start
 		t.Dir = filepath.Join(dir, fmt.Sprint(i))
 		defer func() { _ = os.RemoveAll(t.Dir) }()
@@ -211,7 +223,7 @@ func (l *Lab) forManifests() *manifestgrade.Lab {
 		parsing.Starters = append(parsing.Starters, l.files[name])
 	}
 	return &manifestgrade.Lab{
-		Name: l.Name, Parsing: parsing, Images: l.Images, Names: l.Names, Steps: l.Steps, Criteria: l.criteria,
+		Name: l.Name, Parsing: parsing, Images: l.Images, Names: l.Names, Steps: l.Steps, Criteria: l.automaticCriteria(),
 		Query:     string(l.files["grade.sql"]),
 		WithFiles: func(d *play.Desk, do func() error) error { return l.attempt("").within(d, starters, do) },
 		RunQuery: func(ctx context.Context, db *sqlx.DB) (results []manifestgrade.Result, err error) {
@@ -233,9 +245,13 @@ func (l *Lab) judgeManifests(ctx context.Context, t *manifestgrade.Task, v *verd
 	debug.SetMemoryLimit(maxMemory * 3 / 4)
 	report, err := t.Grade(ctx, l.forManifests(), func(early manifestgrade.Report) error {
 		v.setReport(early)
+		v.Handin.Results = l.attempt("").withManual(v.Handin.Results)
 		return json.NewEncoder(v.out).Encode(v)
 	})
 	v.setReport(report)
+	if err == nil {
+		v.Handin.Results = l.attempt("").withManual(v.Handin.Results)
+	}
 	return err
 }
 

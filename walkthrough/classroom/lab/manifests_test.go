@@ -173,7 +173,7 @@ func TestGradingSettingsOfManifests(t *testing.T) {
 	}
 }
 
-func TestGradebookListsScoresWithMarks(t *testing.T) {
+func TestGradebookListsWithheldScores(t *testing.T) {
 	roster := filepath.Join(t.TempDir(), "class.csv")
 	must(t, os.WriteFile(roster, []byte("username,score\nada-l,\nbob,\n"), 0o600))
 	book, err := mustOpen(t, manifestLab).OpenGradebook(roster, "", "")
@@ -183,8 +183,8 @@ func TestGradebookListsScoresWithMarks(t *testing.T) {
 		{Student: "cloud-shop-ada-l", Results: []Result{{Points: 3, Review: "a doubt"}, {Points: 2, Passed: true}}},
 		{Student: "cloud-shop-bob", Results: []Result{{Points: 3}, {Points: 2}}},
 	}}, &log))
-	expectText(t, "the report", log.String(), "ada-l: scored 2; the marks concern 3 points\n\n")
-	expectText(t, "the report", log.String(), "2 of 2 students")
+	expectText(t, "the report", log.String(), "the score of ada-l (row 2) is withheld until you decide\n")
+	expectText(t, "the report", log.String(), "1 of 2 students")
 }
 
 func TestRosterIdentifiesAClass(t *testing.T) {

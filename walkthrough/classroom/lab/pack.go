@@ -68,7 +68,7 @@ func (l *Lab) studentFiles() map[string][]byte {
 }
 
 // studentSpec is lab.yaml without the answers, and without the queries that only they use.
-func (l *Lab) studentSpec() ([]byte, error) {
+func (l *Lab) studentSpec() map[string]any {
 	text := string(bytes.Join(slices.Collect(maps.Values(l.studentFiles())), []byte("\n")))
 	var steps []manifestgrade.Step
 	if l.OffersCheck() { // only a check runs them
@@ -99,7 +99,7 @@ func (l *Lab) studentSpec() ([]byte, error) {
 	if l.Manifests {
 		maps.Copy(spec, map[string]any{"manifests": true, "folder": l.Folder, "namespace": l.Namespace, "steps": steps})
 	}
-	return yaml.Marshal(spec)
+	return spec
 }
 
 // isPrivateName reports whether only criteria that students do not get use a name.
@@ -114,7 +114,7 @@ func (l *Lab) isPrivateName(word string) bool {
 // Digest identifies what students get of a lab, whether it is packed or not. If the teacher's copy grades with more
 // than that, a plus sign and a digest of the rest follow.
 func (l *Lab) Digest() string {
-	spec, _ := l.studentSpec() // it was read from YAML
+	spec, _ := yaml.Marshal(l.studentSpec()) // it was read from YAML
 	digest := digestOf(spec, l.studentFiles())
 	if l.gradesMoreThanCheck() {
 		digest += "+" + digestOf(l.files["lab.yaml"], l.files["grade.sql"])
@@ -131,7 +131,11 @@ var packDate = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func (l *Lab) zip() (_ []byte, err error) {
 	files := l.studentFiles()
-	if files["lab.yaml"], err = l.studentSpec(); err != nil {
+	spec := l.studentSpec()
+	if points := l.hiddenPoints(); points > 0 && l.OffersCheck() { // not in the digest, since it changes no result
+		spec["hiddenPoints"] = points
+	}
+	if files["lab.yaml"], err = yaml.Marshal(spec); err != nil {
 		return nil, fmt.Errorf("write lab.yaml for students: %w", err)
 	}
 	var packed bytes.Buffer

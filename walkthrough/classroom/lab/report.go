@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -27,15 +28,18 @@ func (c *Class) Table(out io.Writer) {
 	if len(graded) > 0 {
 		c.summary(out, graded)
 		printCriteria(out, graded)
-		ranking(out, graded)
 	}
+	c.ranking(out)
 	var reasons, copies []string
 	for _, h := range refused {
-		reasons = append(reasons, h.label()+": "+h.Refused)
+		if !h.hasScore() {
+			reasons = append(reasons, h.label()+": "+h.Refused)
+		}
 	}
 	for _, who := range c.Copies {
 		copies = append(copies, strings.Join(who, ", "))
 	}
+	section(out, "no score until you decide", c.byStudent((*Handin).reviews))
 	section(out, "not graded", reasons)
 	section(out, "submitted the same cluster", copies)
 	c.printFindings(out)
@@ -110,17 +114,30 @@ func (c *Class) split() (graded, refused []Handin) {
 }
 
 func (c *Class) summary(out io.Writer, graded []Handin) {
-	total, whole := graded[0].maximum(), 0
-	points := make([]float64, len(graded))
-	for i, h := range graded {
-		if points[i] = h.Score(); points[i] == total {
+	total := c.maximum()
+	var whole, withheld int
+	var points []float64
+	for _, h := range c.Handins {
+		if h.withheld() {
+			withheld++
+		}
+		if h.hasScore() {
+			points = append(points, h.Score())
+		}
+		if h.hasScore() && h.Score() == total {
 			whole++
 		}
 	}
-	slices.Sort(points)
-	median := (points[(len(points)-1)/2] + points[len(points)/2]) / 2
-	fmt.Fprintf(out, "%s: %d of %s graded. %d scored the full %s; the median is %s.", c.Lab, len(graded),
-		plural(float64(len(c.Handins)), "submission"), whole, plural(total, "point"), formatPoints(median))
+	fmt.Fprintf(out, "%s: %d of %s graded", c.Lab, len(points), plural(float64(len(c.Handins)), "submission"))
+	if withheld > 0 {
+		fmt.Fprintf(out, ", and %d undecided", withheld)
+	}
+	fmt.Fprint(out, ".")
+	if len(points) > 0 {
+		slices.Sort(points)
+		median := (points[(len(points)-1)/2] + points[len(points)/2]) / 2
+		fmt.Fprintf(out, " %d scored the full %s; the median is %s.", whole, plural(total, "point"), formatPoints(median))
+	}
 	most, stuck := 0, 0
 	for i := range graded[0].Results {
 		if n := len(failures(graded, i)); n > most {
@@ -136,7 +153,7 @@ func (c *Class) summary(out io.Writer, graded []Handin) {
 // failures is what was seen of a criterion where it failed by itself.
 func failures(graded []Handin, criterion int) (seen []string) {
 	for _, h := range graded {
-		if r := h.Results[criterion]; !r.Passed && !strings.HasPrefix(r.Hint, waiting) {
+		if r := h.Results[criterion]; r.missed() && !strings.HasPrefix(r.Hint, waiting) {
 			seen = append(seen, alike().ReplaceAllString(cmp.Or(r.CommonSeen, r.Seen), ""))
 		}
 	}
@@ -158,7 +175,7 @@ func printCriteria(out io.Writer, graded []Handin) {
 	for i, r := range graded[0].Results {
 		passed := 0
 		for _, h := range graded {
-			if h.Results[i].Passed {
+			if h.Results[i].met() {
 				passed++
 			}
 		}
@@ -183,32 +200,56 @@ func mostOf(seen []string) string {
 	return fmt.Sprintf("%d × %s", times[most], plain(most, 70))
 }
 
-// ranking has a line for all who passed the same.
-func ranking(out io.Writer, graded []Handin) {
-	who := map[string][]string{}
-	points := map[string]float64{}
-	for _, h := range graded {
-		var dots strings.Builder
-		for _, r := range h.Results {
-			dots.WriteString(map[bool]string{true: " ●", false: " ·"}[r.Passed])
+// mark is how a result looks in a list.
+func (r Result) mark() string {
+	switch {
+	case r.undecided():
+		return "?"
+	case r.Passed:
+		return "●"
+	case r.earned() != 0:
+		return "◐"
+	}
+	return "·"
+}
+
+// ranking has a line for all who passed the same. Those without a score come last.
+func (c *Class) ranking(out io.Writer) {
+	type rank struct {
+		points float64
+		dots   string
+	}
+	criteria := len(c.sample().Results)
+	who := map[rank][]string{}
+	for _, h := range c.Handins {
+		r := rank{points: h.Score()}
+		if h.withheld() {
+			r.points = math.Inf(-1)
 		}
-		who[dots.String()] = append(who[dots.String()], plain(h.Student, 64))
-		points[dots.String()] = h.Score()
+		for _, result := range h.Results {
+			r.dots += " " + result.mark()
+		}
+		if h.hasScore() || h.withheld() {
+			who[r] = append(who[r], plain(h.Student, 64))
+		}
 	}
-	lines := make([]string, 0, len(who))
-	for dots := range who {
-		lines = append(lines, dots)
+	if len(who) == 0 {
+		return
 	}
-	slices.SortFunc(lines, func(a, b string) int {
-		return cmp.Or(cmp.Compare(points[b], points[a]), cmp.Compare(b, a))
+	lines := slices.SortedFunc(maps.Keys(who), func(a, b rank) int {
+		return cmp.Or(cmp.Compare(b.points, a.points), cmp.Compare(b.dots, a.dots))
 	})
 	fmt.Fprint(out, "\npoints ")
-	for i := range graded[0].Results {
+	for i := range criteria {
 		fmt.Fprintf(out, " %d", (i+1)%10)
 	}
 	fmt.Fprintln(out, "   students")
-	for _, dots := range lines {
-		fmt.Fprintf(out, "%6s %s   %s\n", formatPoints(points[dots]), dots, strings.Join(who[dots], ", "))
+	for _, r := range lines {
+		points := formatPoints(r.points)
+		if math.IsInf(r.points, -1) {
+			points = "?"
+		}
+		fmt.Fprintf(out, "%6s %-*s   %s\n", points, 2*criteria, r.dots, strings.Join(who[r], ", "))
 	}
 }
 
@@ -224,11 +265,10 @@ func (h *Handin) One(out io.Writer) {
 	}
 	defer section(out, "About the manifests:", h.remarks())
 	for _, r := range h.Results {
-		mark := "·"
-		if r.Passed {
-			mark = "●"
+		fmt.Fprintf(out, "%s %4s  %s\n", r.mark(), formatPoints(r.worth()), plain(r.title(), 0))
+		if !r.Passed && r.earned() != 0 {
+			fmt.Fprintf(out, "%s%s of %s\n", indent, formatPoints(r.earned()), plural(r.worth(), "point"))
 		}
-		fmt.Fprintf(out, "%s %4s  %s\n", mark, formatPoints(r.worth()), plain(r.title(), 0))
 		text := r.feedback(" ")
 		if r.Details != "" {
 			for line := range strings.SplitSeq(r.Details, "\n") {
@@ -240,10 +280,17 @@ func (h *Handin) One(out io.Writer) {
 			fmt.Fprintln(out, screen.Wrap(plain(text, 0), indent, width))
 		}
 	}
-	if h.Results == nil {
-		fmt.Fprintf(out, "%s is not graded: %s\n", plain(h.Student, 64), plain(h.Refused, 0))
-	} else {
-		fmt.Fprintf(out, "%s: %s of %s\n", plain(h.Student, 64), formatPoints(h.Score()), plural(h.maximum(), "point"))
+	student := plain(h.Student, 64)
+	switch {
+	case h.hasScore():
+		fmt.Fprintf(out, "%s: %s of %s\n", student, formatPoints(h.Score()), plural(h.maximum(), "point"))
+	case h.withheld():
+		fmt.Fprintf(out, "%s has no score yet: %s, marked with ?\n", student, h.whyNoScore())
+	default:
+		fmt.Fprintf(out, "%s is not graded: %s\n", student, plain(h.Refused, 0))
+	}
+	if h.hiddenPoints > 0 {
+		fmt.Fprintf(out, "The grade also has %s, which this check omits.\n", plural(h.hiddenPoints, "hidden point"))
 	}
 	for _, note := range slices.Concat(h.Notes, h.reviews()) {
 		printLine(out, "", "Note: "+plain(note, 0))

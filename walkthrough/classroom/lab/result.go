@@ -23,8 +23,11 @@ type Result struct {
 
 	Title      string `json:"title,omitempty"`      // Criterion with the student's names, if different
 	CommonSeen string `json:"commonSeen,omitempty"` // Seen with the names in the lab's files, if different
-	Review     string `json:"review,omitempty"`     // why the teacher should check the result
+	Review     string `json:"review,omitempty"`     // what to decide, if the criterion is undecided
 	Details    string `json:"details,omitempty"`    // Seen as several lines, with their places in the manifests
+
+	Manual  bool     `json:"manual,omitempty"`  // only a person can judge it
+	Awarded *float64 `json:"awarded,omitempty"` // the points that the teacher gave
 }
 
 // Handin is the outcome for one submission.
@@ -42,6 +45,13 @@ type Handin struct {
 
 	Findings []manifests.Finding `json:"findings,omitempty"`
 	Grader   string              `json:"grader,omitempty"` // for manifests, the build and the lab's digest
+
+	Override *Override `json:"override,omitempty"`
+
+	hiddenPoints float64               // that a student's check omits
+	repository   *manifests.Submission // for manifests, whose digest is computed only on demand
+	digest       string                // of the submitted files
+	work         string                // the digest and the student, as in the teacher's decisions
 }
 
 // round removes the error of binary fractions, so that 0.1 + 0.2 is 0.3 and three thirds are 1.
@@ -60,26 +70,45 @@ func (r *Result) setWorth(points float64) {
 }
 
 func (r Result) earned() float64 {
-	if r.Passed {
+	if r.Awarded != nil {
+		return *r.Awarded
+	}
+	if r.met() {
 		return r.worth()
 	}
 	return 0
 }
 
-// Score returns the points that the submission earned.
+// Score returns the points that the submission earned. Undecided criteria have earned none yet.
 func (h *Handin) Score() float64 {
+	if h.Override != nil {
+		return round(h.Override.Points)
+	}
 	if h.Results == nil {
 		return float64(h.Points)
 	}
 	return h.sum(Result.earned)
 }
 
-// Passed reports whether the submission was graded and meets every criterion.
+// Passed reports whether the submission was graded and meets every criterion that needs no person.
 func (h *Handin) Passed() bool {
-	return h.Results != nil && !slices.ContainsFunc(h.Results, func(r Result) bool { return !r.Passed })
+	return h.Results != nil && !slices.ContainsFunc(h.Results, func(r Result) bool { return !r.met() && !r.Manual })
 }
 
-func (h *Handin) maximum() float64 { return h.sum(Result.worth) }
+func (h *Handin) maximum() float64 {
+	if h.Override != nil {
+		return round(h.Override.Maximum)
+	}
+	return h.sum(Result.worth)
+}
+
+// maximum is that of every submission that has one.
+func (c *Class) maximum() (points float64) {
+	for _, h := range c.Handins {
+		points = cmp.Or(points, h.maximum())
+	}
+	return points
+}
 
 func (h *Handin) sum(points func(Result) float64) (total float64) {
 	for _, r := range h.Results {
@@ -90,7 +119,7 @@ func (h *Handin) sum(points func(Result) float64) (total float64) {
 
 // Scale multiplies the points of all criteria, so that they add up to maximum.
 func (c *Class) Scale(maximum float64) error {
-	total := c.sample().maximum()
+	total := c.maximum()
 	if total <= 0 && c.sample().Results != nil {
 		return fmt.Errorf("cannot scale the scores, because the criteria add up to %s", plural(total, "point"))
 	}
@@ -98,6 +127,13 @@ func (c *Class) Scale(maximum float64) error {
 		h := &c.Handins[i]
 		for n, r := range h.Results {
 			h.Results[n].setWorth(r.worth() * maximum / total)
+			if r.Awarded != nil {
+				*r.Awarded *= maximum / total
+			}
+		}
+		if h.Override != nil {
+			h.Override.Points *= maximum / total
+			h.Override.Maximum = maximum
 		}
 		h.Points = int(h.Score())
 	}
@@ -114,8 +150,8 @@ type (
 	}
 	handinFields Handin
 	handinJSON   struct {
-		Student *string `json:"student"`
-		Points  float64 `json:"points"`
+		Student *string  `json:"student"`
+		Points  *float64 `json:"points"` // null while the score is withheld
 		*handinFields
 	}
 )
@@ -135,13 +171,17 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 
 // MarshalJSON implements json.Marshaler.
 func (h Handin) MarshalJSON() ([]byte, error) {
-	return json.Marshal(handinJSON{&h.Student, h.Score(), (*handinFields)(&h)})
+	exact := handinJSON{&h.Student, nil, (*handinFields)(&h)}
+	if !h.withheld() {
+		exact.Points = new(h.Score())
+	}
+	return json.Marshal(exact)
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (h *Handin) UnmarshalJSON(text []byte) error {
-	exact := handinJSON{&h.Student, 0, (*handinFields)(h)}
-	err := json.Unmarshal(text, &exact)
-	h.Points = int(exact.Points)
+	var points float64
+	err := json.Unmarshal(text, &handinJSON{&h.Student, &points, (*handinFields)(h)})
+	h.Points = int(points)
 	return err
 }

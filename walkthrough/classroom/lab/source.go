@@ -53,6 +53,8 @@ type spec struct {
 	Criteria any  `json:"criteria"`
 	Handout  bool `json:"handout"` // Pack wrote this file, so its criteria may be incomplete
 
+	HiddenPoints float64 `json:"hiddenPoints"` // that the check omits; Pack writes it for hidden criteria
+
 	Images imagemodel.Descriptions `json:"images"`
 
 	PracticeMinutes int `json:"practiceMinutes"` // the time for a practice exam; 0 for any other lab
@@ -207,6 +209,9 @@ func (l *Lab) parse() error {
 	}
 	if mode := l.PodSimulation; mode != "" && mode != server.SimulateFull && mode != server.SimulateReady {
 		return fmt.Errorf("read lab.yaml of %s: podSimulation must be full or ready, not %q", l.Name, mode)
+	}
+	if l.HiddenPoints < 0 {
+		return fmt.Errorf("read lab.yaml of %s: hiddenPoints cannot be negative", l.Name)
 	}
 	if err := errors.Join(l.parseCriteria(), l.checkPracticeFormat(), l.checkManifestSettings(), l.checkImages()); err != nil {
 		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, err)

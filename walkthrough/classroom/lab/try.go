@@ -159,7 +159,7 @@ func (l *Lab) tryStart(ctx context.Context, student, dir string) (early []string
 	}
 	results, err := l.gradeFile(ctx, untouched)
 	for _, r := range results {
-		if r.Passed {
+		if r.met() {
 			early = append(early, r.Criterion)
 		}
 	}
@@ -216,6 +216,9 @@ func problems(h *Handin, red []string) (all []string) {
 	for _, r := range h.Results {
 		criteria = append(criteria, r.Criterion)
 		switch listed := slices.Contains(red, r.Criterion); {
+		case r.Manual, r.undecided() && listed: // a wrong answer gets no points from the grader
+		case r.undecided():
+			all = append(all, fmt.Sprintf("%q is undecided, but was expected to pass: %s", r.Criterion, r.Review))
 		case r.Passed && listed:
 			all = append(all, fmt.Sprintf("%q passed, but is listed under red", r.Criterion))
 		case !r.Passed && !listed:

@@ -24,6 +24,7 @@ type Criterion struct {
 	Run    []string   `json:"run,omitempty"`
 	Output Output     `json:"output,omitzero"`
 	Fails  bool       `json:"fails,omitempty"`
+	Manual bool       `json:"manual,omitempty"` // only a person can judge it
 
 	uses []string // the words that earlier criteria have under as
 }
@@ -86,8 +87,10 @@ func parseCriterion(entry *node, o Options) (c Criterion, err error) {
 	switch {
 	case c.Name == "" || entry.fields["points"] == nil:
 		err = entry.errorf("a criterion needs a name and points")
-	case c.Expect == nil && c.Run == nil:
-		err = entry.errorf("%q needs expect or run", c.Name)
+	case c.Manual && (c.Expect != nil || c.Run != nil):
+		err = entry.errorf("%q is manual, so it cannot have expect or run", c.Name)
+	case !c.Manual && c.Expect == nil && c.Run == nil:
+		err = entry.errorf("%q needs expect or run, or \"manual: true\"", c.Name)
 	case c.Run == nil && (c.Output.text != "" || c.Fails):
 		err = entry.errorf("%q has output or fails, which require run", c.Name)
 	case c.Fails && c.Output.text == "":
@@ -110,6 +113,8 @@ func (c *Criterion) set(key string, n *node, o Options) (err error) {
 		c.As, err = parseAs(n, o)
 	case "hidden":
 		c.Hidden, err = n.asBool(key)
+	case "manual":
+		c.Manual, err = n.asBool(key)
 	case "fails":
 		c.Fails, err = n.asBool(key)
 	case "points":
@@ -119,7 +124,7 @@ func (c *Criterion) set(key string, n *node, o Options) (err error) {
 	case "expect":
 		c.Expect, err = parseCondition(n, o)
 	default:
-		err = n.errorf("unknown field %q; expected name, points, hint, hidden, expect, as, run, output or fails", key)
+		err = n.errorf("unknown field %q; expected name, points, hint, hidden, manual, expect, as, run, output or fails", key)
 	}
 	return err
 }

@@ -1,0 +1,91 @@
+package lab
+
+// A criterion is undecided if its result has a Review. Its submission then has no score until the teacher decides
+// (decisions.go).
+
+import (
+	"fmt"
+	"slices"
+
+	"kuberow/walkthrough/classroom/internal/criteria"
+)
+
+// manualReview is the Review of a criterion with "manual: true".
+const manualReview = "only a person can judge this"
+
+func isManual(c criteria.Criterion) bool { return c.Manual }
+
+// HasManualCriteria reports whether lab.yaml has a criterion that only a person can judge.
+func (l *Lab) HasManualCriteria() bool { return slices.ContainsFunc(l.criteria, isManual) }
+
+func (l *Lab) automaticCriteria() []criteria.Criterion {
+	return slices.DeleteFunc(slices.Clone(l.criteria), isManual)
+}
+
+// withManual puts the manual criteria in their places, in results that start with those of the automatic ones.
+func (a *attempt) withManual(results []Result) []Result {
+	for i, c := range a.criteria {
+		if c.Manual {
+			r := a.blankResult(c)
+			r.Review = manualReview
+			r.Manual = true
+			results = slices.Insert(results, min(i, len(results)), r)
+		}
+	}
+	return results
+}
+
+func (r Result) undecided() bool { return r.Review != "" }
+
+// met and missed are both false for an undecided criterion, whatever the simulator got.
+func (r Result) met() bool { return r.Passed && !r.undecided() }
+
+func (r Result) missed() bool { return !r.Passed && !r.undecided() }
+
+func (r Result) status() string {
+	switch {
+	case r.undecided():
+		return "undecided"
+	case r.Passed:
+		return "passed"
+	}
+	return "failed"
+}
+
+// open returns the points that depend on a decision.
+func (r Result) open() float64 {
+	if r.undecided() {
+		return r.worth()
+	}
+	return 0
+}
+
+// withheld reports whether the submission was graded, but has no score until the teacher decides.
+func (h *Handin) withheld() bool {
+	return h.Override == nil && slices.ContainsFunc(h.Results, Result.undecided)
+}
+
+func (h *Handin) hasScore() bool { return h.Override != nil || h.Results != nil && !h.withheld() }
+
+// whyNoScore is empty for a submission that has a score.
+func (h *Handin) whyNoScore() string {
+	if h.withheld() {
+		return fmt.Sprintf("the teacher must decide %s of %s", formatPoints(h.sum(Result.open)), plural(h.maximum(), "point"))
+	}
+	return h.Refused
+}
+
+// reviews returns a line for each criterion that the teacher must decide.
+func (h *Handin) reviews() (lines []string) {
+	for _, r := range h.Results {
+		if r.undecided() && h.withheld() {
+			lines = append(lines, fmt.Sprintf("review %q: %s", r.title(), r.Review))
+		}
+	}
+	return lines
+}
+
+// HasUndecided reports whether a score is withheld until the teacher decides.
+func (c *Class) HasUndecided() bool {
+	return slices.ContainsFunc(c.Handins, func(h Handin) bool { return h.withheld() })
+}
