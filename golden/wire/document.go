@@ -145,7 +145,11 @@ func readDocument(path string) (*document, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read recording: %w", err)
 	}
-	return parseDocument(path, raw)
+	d, err := parseDocument(path, raw)
+	if err == nil && d.current != nil {
+		err = d.current.ReadRules(path)
+	}
+	return d, err
 }
 
 // readOutline is for callers that need only a recording's settings.
@@ -215,6 +219,9 @@ func (d *document) reparse() (*document, error) {
 		archive.Comment = []byte(d.current.String())
 	}
 	written, err := parseDocument("the result", txtar.Format(archive))
+	if err == nil && written.current != nil {
+		err = written.current.ReadRules(d.path)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("write %s: %w", d.path, err)
 	}

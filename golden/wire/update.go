@@ -88,6 +88,7 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 		fmt.Fprintf(p.Out, "Dropped %q below %s, because it is not an assertion that holds.\n",
 			a.Text, screen.Plain(a.Route))
 	}
+	fmt.Fprint(p.Out, merged.LooseOutput(d.path))
 	fmt.Fprintf(p.Out, "Updated %s with %s from %s. Review the changes before you commit them.\n",
 		d.path, ripple.Count(merged.Requests(), "request"), ripple.Count(len(runs), "run"))
 	first.printCaveats(merged)

@@ -15,7 +15,7 @@ func TestGuidesRulesIgnoreOnlyHarmlessLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	recipe := strings.Join(regexp.MustCompile(`(?m)^ignore .*\n`).FindAllString(string(guide), -1), "")
+	recipe := strings.Join(regexp.MustCompile(`(?m)^ignore field .*\n`).FindAllString(string(guide), -1), "")
 	const (
 		set      = "/apis/apps/v1/namespaces/default/statefulsets"
 		template = `{"spec":{"template":{"metadata":{"labels":LABELS}}}}`

@@ -83,6 +83,7 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 			}
 		}
 	}
+	before := len(c.report)
 	for _, w := range want {
 		switch {
 		case changed[w] && sent[w] == nil:
@@ -96,11 +97,31 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 			c.add(step.Line, g.title()+" was sent but not recorded", single(prefixed(added, g.lines(c.file.Format))...))
 		}
 	}
+	if len(c.report) > before {
+		forgetRepeated(sent, got)
+	}
 	c.order(want, sent)
+}
+
+// forgetRepeated drops the pairs whose request was sent several times. Once a command has other differences, such a
+// pair may be the wrong one, so it proves nothing about the order.
+func forgetRepeated(sent map[*request]*request, got []*request) {
+	times := map[string]int{}
+	for _, g := range got {
+		times[g.title()]++
+	}
+	recorded := map[string]int{}
+	for w := range sent {
+		recorded[w.title()]++
+	}
+	maps.DeleteFunc(sent, func(w, g *request) bool { return g != nil && (times[g.title()] > 1 || recorded[w.title()] > 1) })
 }
 
 // explain aligns lists to shorten a diff, but never lets that change the verdict.
 func (c *comparison) explain(w, g *request) []change {
+	if missing := missingBase(w); missing != nil {
+		return missing
+	}
 	trial := maps.Clone(c.bindings)
 	exact := diffRequest(w, g, c.bindings, diffFields)
 	fields := diffAligned

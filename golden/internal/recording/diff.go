@@ -1,11 +1,13 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"kuberow/golden/internal/varying"
+	"kuberow/internal/base/lazyregexp"
 )
 
 // These functions return the lines of a diff, and none if the run is as recorded.
@@ -34,13 +36,15 @@ func diffRequest(want, got *request, b varying.Bindings, fields fieldDiffer) []c
 				got.method() + strings.TrimPrefix(got.head.text, got.route())
 		}
 	}
-	diff = append(diff, fields(want.sent, settingsLike(want.sent, got.sent), b)...)
+	diff = append(diff, fields(want.sent, foldedLike(want.sent, settingsLike(want.sent, got.sent)), b)...)
 	if !fitsStatus(want.status, got.status) {
 		diff = append(diff, single(removed+"< "+want.status, added+"< "+got.status)...)
 	}
 	diff = append(diff, diffFields(want.answer, answerLike(want, got), b)...)
 	for _, assertion := range want.assertions {
-		diff = append(diff, single(diffAssertion(assertion, got, b)...)...)
+		if lines := diffAssertion(assertion, got, b); lines != nil {
+			diff = append(diff, change{lines: lines, line: assertion.number})
+		}
 	}
 	return diff
 }
@@ -127,7 +131,7 @@ func diffAligned(want, got []line, b varying.Bindings) []change {
 			gone = append(gone, l)
 		}
 	}
-	return slices.Concat(single(a.moves...), oneSided(removed, gone), diffFields(kept, got, b))
+	return slices.Concat(single(a.moves...), oneSided(removed, gone, want), diffFields(kept, got, b))
 }
 
 // diffFields pairs fields by key, and those whose keys vary by their values.
@@ -135,33 +139,39 @@ func diffFields(want, got []line, b varying.Bindings) (diff []change) {
 	byKey := indexByKey(got)
 	partners := slices.Repeat([]int{-1}, len(want))
 	taken := make([]bool, len(got))
+	numbers := make([]int, len(got))
 	for i, w := range want {
 		if same := byKey[w.key]; len(same) == 1 && !taken[same[0]] && literalKey(w.key) == w.key {
 			partners[i] = same[0]
 			taken[same[0]] = true
+			numbers[same[0]] = w.number
 		}
 	}
 	var gone, fresh []line
 	for i, w := range want {
 		j := partners[i]
 		if j < 0 {
-			j = takeFitting(w, got, taken)
+			j = takeFitting(w, got, taken, fits)
 		}
 		if j < 0 {
 			if w.text != varying.Optional {
 				gone = append(gone, w)
 			}
 		} else if lines := diffLine(w, got[j], b, line.fieldLines); len(lines) > 0 {
-			edit := change{lines: lines, identity: editIdentity(w, got[j], lines), inBody: isBodyKey(w.key)}
-			diff = append(diff, withName(edit, w.key, got, byKey))
+			edit := change{line: w.number, identity: editIdentity(w, got[j], lines), inBody: isBodyKey(w.key)}
+			edit.lines = append(lines, got[j].contents()...)
+			diff = append(diff, withName(withItem(edit, w.key, got), w.key, got, byKey))
 		}
 	}
+	above := 0 // a new field has the line of the recorded one before it
 	for j, g := range got {
+		above = cmp.Or(numbers[j], above)
 		if !taken[j] {
+			g.number = above
 			fresh = append(fresh, g)
 		}
 	}
-	return slices.Concat(diff, oneSided(removed, gone), oneSided(added, fresh))
+	return slices.Concat(diff, oneSided(removed, gone, want), oneSided(added, fresh, got))
 }
 
 // withName shows which variable a change to a field such as env[7].value is about.
@@ -174,8 +184,30 @@ func withName(edit change, key string, got []line, byKey map[string][]int) chang
 	return edit
 }
 
+// inUnnamedItem matches a value in a list of a list's item, such as rules[3].verbs[1].
+var inUnnamedItem = lazyregexp.New(`^((.*\[\d+\])\.\w+)\[\d+\]$`)
+
+// withItem shows the other fields of an item that has no name, such as the resources of an RBAC rule.
+func withItem(edit change, key string, body []line) change {
+	const shown = 8
+	m := inUnnamedItem().FindStringSubmatch(key)
+	if m == nil || hasKey(body, m[2]+".name") {
+		return edit
+	}
+	var others []string
+	for _, l := range body {
+		if isBelow(l.key, m[2]) && !isBelow(l.key, m[1]) {
+			others = append(others, prefixed("  ", l.fieldLines())...)
+		}
+	}
+	others = abridged(others, shown)
+	edit.lines = append(others, edit.lines...)
+	edit.identity += position().ReplaceAllString(strings.Join(others, "\n"), "[]")
+	return edit
+}
+
 // takeFitting returns the index of the first free line that fits, or -1.
-func takeFitting(want line, got []line, taken []bool) int {
+func takeFitting(want line, got []line, taken []bool, fits func(want, got line) bool) int {
 	for j, g := range got {
 		if !taken[j] && fits(want, g) {
 			taken[j] = true
@@ -185,7 +217,9 @@ func takeFitting(want line, got []line, taken []bool) int {
 	return -1
 }
 
-func outputLines(l line) []string { return []string{l.marked("|")} }
+func outputLines(l line) []string {
+	return append([]string{l.marked("|")}, prefixed(indent+traitMark, l.traits)...)
+}
 
 // diffOutput allows a client that polls to print the same line for each attempt.
 func diffOutput(want, got *result, b varying.Bindings) []string {
@@ -213,12 +247,15 @@ func diffPrinted(recorded, lines []line, anyOrder bool, b varying.Bindings) (dif
 	next := 0
 	skipTo := func(end int) {
 		for ; next < end; next++ {
-			if !slices.ContainsFunc(allowed, func(w line) bool { return fits(w, lines[next]) }) {
+			if !slices.ContainsFunc(allowed, func(w line) bool { return holds(w, lines[next]) }) {
 				diff = append(diff, added+lines[next].marked("|"))
+				if lines[next].besideWarning {
+					diff = append(diff, besideWarningNote)
+				}
 			}
 		}
 	}
-	partners := varying.Align(len(required), len(lines), func(i, j int) bool { return fits(required[i], lines[j]) })
+	partners := varying.Align(len(required), len(lines), func(i, j int) bool { return holds(required[i], lines[j]) })
 	i := 0
 	for _, w := range recorded {
 		if w.optional {
@@ -233,7 +270,7 @@ func diffPrinted(recorded, lines []line, anyOrder bool, b varying.Bindings) (dif
 				allowed = nil
 			}
 		} else {
-			diff = append(diff, removed+w.marked("|"))
+			diff = append(diff, prefixed(removed, outputLines(w))...)
 		}
 		i++
 	}
@@ -248,7 +285,7 @@ func inOrderOf(want, got []line) (sorted []line) {
 	for _, hasPlaceholder := range []bool{false, true} {
 		for i, w := range want {
 			if strings.Contains(w.text, "<") == hasPlaceholder {
-				partners[i] = takeFitting(w, got, taken)
+				partners[i] = takeFitting(w, got, taken, holds)
 			}
 		}
 	}

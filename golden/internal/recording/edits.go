@@ -101,12 +101,12 @@ func keepFields(old, merged []line, kept map[int]bool) (lines []line) {
 			free[unnumbered(key)] = same[1:]
 			next = same[0] + 1
 		case !exists && was.text == varying.Optional && !farItem().MatchString(was.key):
-			was.traits = nil
+			was.traits = slices.DeleteFunc(slices.Clone(was.traits), func(trait string) bool { return !isLimit(trait) })
 			absent[next] = append(absent[next], was)
 		default:
 			continue
 		}
-		kept[was.number] = true
+		kept[was.number] = kept[was.number] || !was.inherited // which has the number of another request's line
 	}
 	for j, l := range merged {
 		lines = append(append(lines, absent[j]...), l)
@@ -148,6 +148,9 @@ func inherit(was, l line) line {
 	if isLoose && len(was.numberedHoles()) == 0 && stillHolds(was, l) {
 		return was
 	}
+	if unnumbered(was.text) == unnumbered(l.text) && !slices.ContainsFunc(was.traits, isLimit) && stillHolds(was, l) {
+		l.traits = slices.DeleteFunc(l.traits, isLimit) // its masks keep their meaning
+	}
 	l.comments = was.comments
 	l.replaces = &was
 	return l
@@ -155,8 +158,9 @@ func inherit(was, l line) line {
 
 // stillHolds reports whether a recorded line accepts all runs of a merged one.
 func stillHolds(was, l line) bool {
-	differs := func(got line) bool { return !fits(was, got) || len(lostTraits(was, got)) > 0 }
-	return l.samples != nil && !slices.ContainsFunc(l.samples, differs)
+	differs := func(got line) bool { return !holds(was, got) }
+	mayBeMissing := was.optional || was.key != "" && was.text == varying.Optional
+	return l.samples != nil && (mayBeMissing || !l.optional) && !slices.ContainsFunc(l.samples, differs)
 }
 
 func hasKey(lines []line, key string) bool {

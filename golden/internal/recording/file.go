@@ -93,6 +93,8 @@ type request struct {
 	background  bool
 	barrier     bool // in a file: this write and later ones start after the earlier ones
 
+	base []line // while a file is written: see like_write.go
+
 	exchange *Exchange     // in a run
 	body     func() []line // in a run: all fields of the response
 	samples  []*request    // in a merged file: one per run, or nil where the run lacked it
@@ -114,6 +116,10 @@ type line struct {
 	settings []line   // in a run: see secrets_settings.go
 	samples  []line   // in a merged file
 	replaces *line    // in a merged file
+
+	inherited     bool   // in a file: see like.go
+	folded        []line // in a run: see schema.go
+	besideWarning bool   // in a run: a server's warning was printed in this line
 }
 
 // route returns the method and path.
@@ -140,15 +146,15 @@ func (r *request) title() string {
 
 // class returns the method and the resource, without a namespace or name.
 func (r *request) class() string {
-	method, path, _ := strings.Cut(r.route(), " ")
-	t := parsePath(path)
+	method, _, _ := strings.Cut(r.route(), " ")
+	t := r.target()
 	return strings.Join([]string{method, t.group, t.resource, t.subresource}, " ")
 }
 
 // object identifies what a write stores, whatever its method. It returns "" for other requests.
 func (r *request) object() string {
-	method, path, _ := strings.Cut(r.route(), " ")
-	t := parsePath(path)
+	method, _, _ := strings.Cut(r.route(), " ")
+	t := r.target()
 	name := cmp.Or(t.name, r.field("metadata.name"))
 	if name == "" || !slices.Contains([]string{http.MethodPost, http.MethodPut, http.MethodPatch}, method) {
 		return ""

@@ -13,6 +13,7 @@ import (
 // A rule is a line that starts with "ignore". What it matches is neither recorded nor compared.
 type rule struct {
 	kind    string
+	file    string         // see ignore_shared.go
 	route   *regexp.Regexp // matches "METHOD PATH"; nil for any
 	subject *regexp.Regexp // matches a field or a line of output; nil for any
 }
@@ -38,12 +39,14 @@ func parseRule(text string) (r rule, err error) {
 		if err == nil && scoped {
 			r.route, err = compileRoute(route)
 		}
+	case kind == sharedKind && args != "":
+		r.file = args
 	case kind == "output" && args != "":
 		r.subject, err = compileGlob(args, "")
 	case kind == "output" || kind == "order" && args == "":
 	default:
 		err = errors.New(`expected "request METHOD PATH", "response METHOD PATH", "field FIELD [in METHOD PATH]", ` +
-			`"output [LINE]" or "order" after "ignore"`)
+			`"output [LINE]", "order" or "from FILE" after "ignore"`)
 	}
 	return r, err
 }

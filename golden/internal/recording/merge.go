@@ -23,7 +23,7 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	for got, was := range recorded {
 		keepWhole(was, got)
 	}
-	m := &merger{}
+	m := &merger{recorded: recorded}
 	if !hashes {
 		m.withheld = &withheld{}
 	}
@@ -46,7 +46,23 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 		}
 	}
 	merged.keepNumbers(f)
-	return Parse(merged.String()) // for the line numbers
+	return merged.reparse()
+}
+
+// reparse returns the file with the line numbers of its text. It keeps the shared rules and the samples of the output.
+func (f *File) reparse() (*File, error) {
+	parsed, err := Parse(f.String())
+	if err != nil {
+		return nil, err
+	}
+	parsed.rules = f.rules
+	for i, s := range parsed.Steps[:min(len(parsed.Steps), len(f.Steps))] {
+		s.rules = f.Steps[i].rules
+		for j := range min(len(s.output), len(f.Steps[i].output)) {
+			s.output[j].samples = f.Steps[i].output[j].samples
+		}
+	}
+	return parsed, nil
 }
 
 func each[T, R any](items []T, get func(T) R) []R {
@@ -61,6 +77,9 @@ type merger struct {
 	numbering varying.Numbering
 	withheld  *withheld // nil if hashes may be stored
 	shaped    []string  // the numbered holes whose shapes are recorded
+	limited   []string  // likewise for their limits
+
+	recorded map[*request]*request // by the request of the first run
 }
 
 func (m *merger) result(runs []*result) result {
@@ -74,6 +93,7 @@ func (m *merger) result(runs []*result) result {
 		return merged
 	}
 	merged.output, merged.anyOrder = m.output(each(runs, func(r *result) []line { return r.output }))
+	merged.output = each(merged.output, m.withLimits)
 	return merged
 }
 
@@ -96,12 +116,14 @@ func (m *merger) fill(r *request) {
 	}
 	r.sent = m.fields(sent)
 	for i, l := range r.sent {
-		r.sent[i].traits = m.traits(l)
+		l.traits = m.traits(l)
+		r.sent[i] = m.withLimits(l)
 		if l.key == inputKey && m.withheld != nil { // it may be a real password
 			r.sent[i].text = varying.Optional
 		}
 	}
-	r.answer = m.fields(each(samples, func(s *request) []line { return s.answer }))
+	r.answer = each(m.fields(each(samples, func(s *request) []line { return s.answer })), m.withLimits)
+	r.foldSchemas(m.recorded[r.samples[0]])
 }
 
 // fields pairs the runs' fields by key. If each run has others of the same nesting, their names vary. Otherwise they
@@ -139,7 +161,7 @@ func (m *merger) fields(runs [][]line) (merged []line) {
 	}
 	for _, id := range slices.Concat(identities...) {
 		if n := len(byKey[id]); n > 0 && n < len(runs) {
-			merged = append(merged, line{key: literalKey(id.key), text: varying.Optional})
+			merged = append(merged, line{key: literalKey(id.key), text: varying.Optional, optional: true, samples: byKey[id]})
 			delete(byKey, id)
 		}
 	}

@@ -87,9 +87,12 @@ func optionalLines(s varying.Section) []line {
 	texts := slices.Concat(s.Items...)
 	slices.Sort(texts)
 	texts = slices.Compact(texts)
-	patterns := []varying.Pattern{varying.Learn(texts)}
-	if len(texts) <= few && (patterns[0] == varying.Varies || patterns[0] == varying.Optional) {
-		patterns = each(texts, varying.Literal)
+	pattern := varying.Learn(texts)
+	samples := each(texts, func(text string) line { return line{text: text} })
+	if len(texts) <= few && !hasText(pattern) {
+		return each(samples, func(s line) line {
+			return line{text: string(varying.Literal(s.text)), optional: true, samples: []line{s}}
+		})
 	}
-	return each(patterns, func(p varying.Pattern) line { return line{text: string(p), optional: true} })
+	return []line{{text: string(pattern), optional: true, samples: samples}}
 }

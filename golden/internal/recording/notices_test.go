@@ -16,8 +16,8 @@ func TestWhatAFileCannotCheckIsNamed(t *testing.T) {
 		putFile("a: <number>", "b: <boolean>", "c: 1", `d: "<number>"`, "e: <varies>"): "a, b, e",
 		putFile("a: <varies>") + putFile("a: <varies>"):                                "a",
 		putHead + okStatus + ">? GET /a\n" + okStatus + "| a":                          "",
-		"$ a\n| <varies>":                "some output",
-		"$ a\n|? a":                      "some output",
+		"$ a\n| <varies>":                "output in line 2",
+		"$ a\n|? a":                      "output in line 2",
 		varyingFields("a b c d e f"):     "a, b, c, d, e, f",
 		varyingFields("a b c d e f g h"): "a, b, c, d, e, f, and 2 more",
 	} {

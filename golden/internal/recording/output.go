@@ -35,23 +35,26 @@ func isCanceledRead(l line) bool {
 
 // output describes what the command printed. Warnings are left out, because they are compared with their requests.
 func (m *masker) output() (lines []line) {
-	var warnings []string
 	for _, e := range m.command.exchanges {
 		if e.isSecret() && e.succeeded() && e.Answered == nil && !e.isWatch() {
 			return []line{{text: "(withheld, because a response with Secrets could not be decoded)"}}
 		}
-		for _, warning := range e.Warnings {
-			warnings = append(warnings, warning, strings.Trim(strconv.Quote(warning), `"`))
-		}
 	}
+	warnings := warningTexts(m.command.exchanges)
+	besideWarning := map[int]bool{} // by the index of the line
+	n := 0
 	var kept strings.Builder
 	kept.Grow(len(m.command.output))
 	for text := range strings.Lines(m.command.output) {
-		isWarning := strings.Contains(strings.ToLower(text), "warning") &&
-			slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(text, w) })
-		if !isWarning && !progress().MatchString(text) {
-			kept.WriteString(text)
+		own := withoutWarning(text, warnings)
+		if own == "" || progress().MatchString(text) {
+			continue
 		}
+		if own != text {
+			besideWarning[n] = true
+		}
+		kept.WriteString(own)
+		n += strings.Count(own, "\n")
 	}
 	raw := splitOutput(kept.String())
 	masked := splitOutput(m.maskOutput(kept.String()))
@@ -60,6 +63,7 @@ func (m *masker) output() (lines []line) {
 		lines = append(lines, line{text: text})
 		if len(raw) == len(masked) { // or else a secret had several lines
 			lines[i].raw = raw[i]
+			lines[i].besideWarning = besideWarning[i]
 		}
 	}
 	return lines

@@ -76,6 +76,7 @@ type parser struct {
 	prose   []string // comments and blank lines, which belong to the next other line
 	step    *Step
 	request *request
+	bodies  bodies
 }
 
 func (p *parser) next() string {
@@ -211,7 +212,7 @@ func (p *parser) body() (err error) {
 		p.number = r.head.number // to read it again, line by line
 		return nil
 	}
-	r.sent, p.prose, err = readYAML(text, r.head.number)
+	p.prose, err = p.bodies.read(r, text)
 	if i := slices.IndexFunc(r.sent, func(l line) bool { return l.key == backgroundKey && l.text == "true" }); i >= 0 {
 		r.background = true
 		r.head.comments = append(r.head.comments, outsideYAML(r.sent[i].comments)...)
@@ -262,11 +263,16 @@ func (p *parser) field(l line, text string) error {
 }
 
 func (p *parser) trait(text string, comments []string) error {
-	r := p.request
-	if r == nil || r.status != "" || len(r.sent) == 0 {
-		return errors.New(`a "~" line must be below a field of a request`)
+	above := p.step.output
+	if r := p.request; r != nil && r.status == "" {
+		above = r.sent
+	} else if r != nil {
+		above = r.answer
 	}
-	field := &r.sent[len(r.sent)-1]
+	if len(above) == 0 {
+		return errors.New(`a "~" line must be below a field or a line of output`)
+	}
+	field := &above[len(above)-1]
 	field.traits = append(field.traits, text)
 	field.comments = append(field.comments, comments...)
 	return nil

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 // A change is the part of a diff that is about one field, or about an added or removed item.
 type change struct {
 	lines    []string
+	line     int    // of the field in the file; 0 for the request's own
 	identity string // equal for the same change in another place; empty if it is never summarized
 	side     string // removed or added, if only one request has the field
 	inBody   bool   // it is about a field that was sent
@@ -51,11 +53,19 @@ func editIdentity(want, got line, diff []string) string {
 }
 
 // oneSided describes added or removed fields. Those of one list item form one change.
-func oneSided(sign string, fields []line) (changes []change) {
+func oneSided(sign string, fields, body []line) (changes []change) {
 	item := ""
+	changed := map[string]bool{}
+	for _, l := range fields {
+		changed[l.key] = true
+	}
+	var rest []line
+	if len(fields) > 0 && len(fields) <= mostDetails {
+		rest = withoutLines(body, func(l line) bool { return changed[l.key] })
+	}
 	for _, l := range fields {
 		if item == "" || !isBelow(l.key, item) {
-			changes = append(changes, change{side: sign, inBody: isBodyKey(l.key)})
+			changes = append(changes, withItem(change{line: l.number, side: sign, inBody: isBodyKey(l.key)}, l.key, rest))
 			item = ""
 			if all := position().FindAllStringIndex(l.key, -1); all != nil {
 				item = l.key[:all[len(all)-1][1]]
@@ -78,7 +88,7 @@ func (r Report) summarized() (once Report) {
 	places := map[string][]int{}
 	for _, d := range r {
 		for _, c := range d.changes {
-			places[c.identity] = append(places[c.identity], d.line)
+			places[c.identity] = append(places[c.identity], cmp.Or(c.line, d.line))
 		}
 	}
 	var repeated Report
@@ -110,7 +120,8 @@ func (r Report) summarized() (once Report) {
 
 func repeatedTitle(first string, places []int) string {
 	title := fmt.Sprintf("%d times, first in %s", len(places), first)
-	others := each(slices.Compact(slices.Clone(places))[1:], strconv.Itoa)
+	isFirst := func(number int) bool { return number == places[0] }
+	others := each(slices.Compact(slices.DeleteFunc(slices.Sorted(slices.Values(places)), isFirst)), strconv.Itoa)
 	switch len(others) {
 	case 0:
 		return title

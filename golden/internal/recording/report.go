@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,8 +47,9 @@ func (r Report) Text(name string, color bool) string {
 		if d.times > 0 && above.times == 0 {
 			write("", "Repeated changes:")
 		}
-		write(bold, fmt.Sprintf("%s:%d: %s", name, d.line, d.title))
-		for _, text := range abridged(linesOf(d.changes)) {
+		first, details := d.located(name)
+		write(bold, fmt.Sprintf("%s:%d: %s", name, first, d.title))
+		for _, text := range abridged(details, mostDetails) {
 			write(colors[text[0]], "  "+text)
 		}
 		above = d
@@ -55,11 +57,29 @@ func (r Report) Text(name string, color bool) string {
 	return b.String()
 }
 
+// located returns the line of the first change, and the changes. It gives the line of each that is not near the last.
+func (d difference) located(name string) (first int, details []string) {
+	const near = 3
+	first = d.line
+	last := 0
+	for i, c := range d.changes {
+		number := cmp.Or(c.line, d.line)
+		if i == 0 {
+			first = number
+		} else if c.line != 0 && (number < last-near || number > last+near) {
+			details = append(details, fmt.Sprintf("@ %s:%d", name, number))
+		}
+		details = append(details, c.lines...)
+		last = number
+	}
+	return first, details
+}
+
 const mostDetails = 1000
 
 // abridged keeps one long difference from burying the others.
-func abridged(details []string) []string {
-	const half = mostDetails / 2
+func abridged(details []string, most int) []string {
+	half := most / 2
 	hidden := len(details) - 2*half
 	if hidden <= 1 {
 		return details
@@ -84,11 +104,14 @@ func (f *File) Uncompared() string {
 			note(strings.Contains(r.status, " or "), "the status of "+r.title())
 			note(hasHoles(r.head), "a part of a URL")
 			for _, l := range slices.Concat(r.sent, r.answer) {
-				note(hasHoles(l), l.key)
+				// The objects in a Helm release are compared with their own requests.
+				note(hasHoles(l) && (l.key != "data.release" || r.field("type") != "helm.sh/release.v1"), l.key)
 			}
 		}
 		note(s.anyOrder, "the order of some output")
-		note(slices.ContainsFunc(s.output, func(l line) bool { return l.optional || hasHoles(l) }), "some output")
+		if i := slices.IndexFunc(s.output, func(l line) bool { return l.optional || hasHoles(l) }); i >= 0 {
+			note(true, fmt.Sprint("output in line ", s.output[i].number))
+		}
 	}
 	return briefly(names)
 }

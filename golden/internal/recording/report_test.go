@@ -22,7 +22,7 @@ func TestReports(t *testing.T) {
 	for name, c := range map[string]struct{ was, now, want string }{
 		"repeated changes come last": {
 			labeled, strings.ReplaceAll(labeled, "old", "new"),
-			`^.*\n.*pods/b\n.*\n  \+ mode: new\nRepeated changes:\n(f:4: 2 times, .*\n.*old\n.*new\n){2}$`,
+			`^.*\n.*pods/b\n.*\n  \+ mode: new\nRepeated changes:\n(f:[68]: 2 times, .*\n.*old\n.*new\n){2}$`,
 		},
 		"two variables are two changes": {variables, strings.ReplaceAll(variables, "old", "new"), `(?s)name: A.*name: B`},
 		"removed item":                  {`PUT pods/a 200 [1,2,3]`, `PUT pods/a 200 [2,3]`, `pods/a\n  - \[0\]: 1\n$`},

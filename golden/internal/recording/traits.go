@@ -37,6 +37,9 @@ func lostTraits(want, got line) []string {
 	exact := exactTraits(want, got)
 	return slices.DeleteFunc(slices.Clone(want.traits), func(trait string) bool {
 		subject, shape, _ := strings.Cut(trait, " ")
+		if varying.IsLimit(shape) {
+			return varying.HasShape(maskedValues(want, got)[subject], shape)
+		}
 		if value, found := random[subject]; found {
 			return varying.HasShape(value, shape)
 		}
@@ -50,6 +53,9 @@ var traitTopic = lazyregexp.New(`^(the certificate \w+ \w+ \w+|the time|<[^>]+>)
 // currentTrait says what is true in place of a lost trait, without showing a random value.
 func currentTrait(lost string, want, got line) string {
 	subject, shape, _ := strings.Cut(lost, " ")
+	if varying.IsLimit(shape) {
+		return subject + " has " + varying.Size(maskedValues(want, got)[subject])
+	}
 	if value, found := randomValues(want, got)[subject]; found && strings.HasPrefix(shape, "has ") {
 		return fmt.Sprintf("%s has %d characters", subject, len(value))
 	}

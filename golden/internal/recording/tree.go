@@ -63,6 +63,17 @@ func (t *tree) add(s segment) *tree {
 	return child
 }
 
+// leaves returns the lines at or below a node.
+func (t *tree) leaves(lines []line) (all []line) {
+	if t.isLeaf() {
+		return lines[t.line : t.line+1]
+	}
+	for _, child := range t.children {
+		all = append(all, child.leaves(lines)...)
+	}
+	return all
+}
+
 // value returns the form that package fielddiff takes.
 func (t *tree) value(lines []line) any {
 	switch {

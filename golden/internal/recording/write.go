@@ -25,6 +25,7 @@ func header(format int) string { return fmt.Sprint("# kuberow recording, format 
 
 // String returns the text that [Parse] reads.
 func (f *File) String() string {
+	f.findBases()
 	lines := []string{header(f.Format)}
 	if f.Simulation != "" {
 		lines = append(lines, simulationHeader+f.Simulation)
@@ -71,7 +72,7 @@ func (s *Step) lines(format int) []string {
 	}
 	for _, l := range s.output {
 		lines = append(lines, l.comments...)
-		lines = append(lines, l.marked("|"))
+		lines = append(lines, outputLines(l)...)
 	}
 	if s.exit != 0 {
 		lines = append(lines, fmt.Sprint("? ", s.exit))
@@ -91,9 +92,9 @@ func (r *request) lines(format int) []string {
 	}
 	switch {
 	case format >= NestedFormat && r.background:
-		lines = append(lines, writeYAML(append([]line{{key: backgroundKey, text: "true", typed: true}}, r.sent...))...)
+		lines = append(lines, r.writeBody(append([]line{{key: backgroundKey, text: "true", typed: true}}, r.sent...))...)
 	case format >= NestedFormat:
-		lines = append(lines, writeYAML(r.sent)...)
+		lines = append(lines, r.writeBody(r.sent)...)
 	case r.background:
 		lines = append(lines, indent+backgroundLine)
 		fallthrough

@@ -3,7 +3,7 @@
 //
 //   - [Learn] keeps the text around what varies, and that it is not empty. The result is a [Pattern].
 //   - A [Numbering] also keeps where else a value appears, and whether it changes. [Bindings] check that in a new run.
-//   - [Shapes] keeps the alphabet and approximate length of a random value.
+//   - [Shapes] keeps the alphabet and approximate length of a random value, and [Limit] the size of any value.
 //   - A [Clock] recognizes readings of the clock, on which runs may agree by chance.
 //
 // The shape of a text never decides whether it varies, only how far a difference extends.

@@ -55,11 +55,12 @@ func lengthShape(values []string) []string {
 	if n < shortest || mayBeWords || slices.ContainsFunc(values, func(v string) bool { return len(v) != n }) {
 		return nil
 	}
-	margin := max(3, n/4)
-	return []string{fmt.Sprintf(lengthRange, n-margin, n+margin)}
+	return []string{fmt.Sprintf(lengthRange, n-margin(n), n+margin(n))}
 }
 
-// HasShape reports whether a result of [Shapes] is true of a value. Any other statement is false.
+func margin(length int) int { return max(3, length/4) }
+
+// HasShape reports whether a result of [Shapes] or [Limit] is true of a value. Any other statement is false.
 func HasShape(value, shape string) bool {
 	switch shape {
 	case hexadecimal:
@@ -68,6 +69,9 @@ func HasShape(value, shape string) bool {
 		return HasShape(value, printable) && !strings.Contains(value, " ")
 	case printable:
 		return !strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r > '~' })
+	}
+	if IsLimit(shape) {
+		return isWithin(value, shape)
 	}
 	var from, to int
 	_, err := fmt.Sscanf(shape, lengthRange, &from, &to)
