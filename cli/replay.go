@@ -29,8 +29,9 @@ import (
 func replay() *cobra.Command {
 	var kubeconfig, server, seed, version string
 	var update, strict bool
+	var suite replaySuite
 	c := &cobra.Command{
-		Use:   "replay FILE...",
+		Use:   "replay FILE|DIR...",
 		Short: "Rerun recorded commands and report differences",
 		Long: `Run the commands in a file, and compare their API requests and output with the recorded ones. To make such a file,
 write one command per line after "$ " and run it with --update, or use kuberow wire --record.
@@ -53,9 +54,10 @@ file. * matches any text, and --update keeps the lines.
   ignore field metadata.annotations.build
   ignore field status in PUT */deployments/web
   ignore output Retrying*
-  ignore order`,
+  ignore order
+  ignore from shared.rules`,
 		Example: `  kuberow replay --update chart.txt
-  kuberow replay recordings/*.txt
+  kuberow replay --parallel 4 --junit junit.xml recordings
   kuberow replay --update --deterministic one operator.txt
   kuberow replay --kubeconfig test.kubeconfig pods.txt`,
 		Args: argCount(1, math.MaxInt, "expected at least one recording, as in: kuberow replay pods.txt"),
@@ -72,39 +74,15 @@ file. * matches any text, and --update keeps the lines.
 			if strings.Join(strings.Fields(seed), " ") != seed {
 				return Usage("--deterministic: a recording cannot store this seed; use one without tabs, line breaks or extra spaces")
 			}
-			p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: c.OutOrStdout(), Seed: seed}
-			if in, _ := c.InOrStdin().(*os.File); screen.Of(in).Terminal && screen.Of(p.Out).Terminal {
-				p.Confirm = func(question string) bool { return screen.Confirm(c.Context(), in, p.Out, question) }
+			if suite.parallel > 1 && (kubeconfig != "" || server != "") {
+				return Usage("--parallel needs a new cluster for each file, so it cannot be combined with --kubeconfig or --server")
 			}
-			var failed []string
-			for _, path := range args {
-				if len(args) > 1 {
-					fmt.Fprintf(p.Out, "=== %s\n", screen.Plain(path))
-				}
-				same, err := replayFile(c.Context(), p, kubeconfig, server, version, path)
-				if c.Context().Err() != nil {
-					return ExitStatus(130) // err would only say which step noticed the interrupt
-				}
-				if err != nil && len(args) == 1 {
-					return err
-				}
-				if err != nil {
-					printError(c.ErrOrStderr(), err)
-				}
-				if same && !update && len(args) == 1 { // under xargs -P, nothing else names the file
-					fmt.Fprintf(p.Out, "%s passed.\n", screen.Plain(path))
-				}
-				if !same {
-					failed = append(failed, screen.Plain(path))
-				}
+			suite.update = update
+			suite.replay = func(path string, out io.Writer, confirm func(string) bool) (bool, error) {
+				p := wire.Replay{Env: os.Environ(), Update: update, Strict: strict, Out: out, Seed: seed, Confirm: confirm}
+				return replayFile(c.Context(), p, kubeconfig, server, version, path)
 			}
-			switch {
-			case len(failed) == 0:
-				return nil
-			case len(args) == 1:
-				return ExitStatus(1)
-			}
-			return fmt.Errorf("%d of %d recordings failed: %s", len(failed), len(args), strings.Join(failed, ", "))
+			return suite.run(c, args)
 		},
 	}
 	c.Flags().StringVar(&kubeconfig, "kubeconfig", "", "Path to the kubeconfig of the cluster to replay against (default: a new simulated cluster)")
@@ -114,6 +92,7 @@ file. * matches any text, and --update keeps the lines.
 	c.Flags().StringVar(&version, "oldest-version", "", oldest.FlagHelp)
 	c.Flags().BoolVar(&strict, "strict", false, "Fail on unrecorded writes and added fields even in a format 1 recording")
 	c.Flags().BoolVar(&update, "update", false, "Record the current results, keeping comments, assertions and ignore rules")
+	suite.addFlags(c)
 	return c
 }
 

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"kuberow/golden/internal/endstate"
+	"kuberow/golden/junit"
 )
 
 // Options are the flags of kuberow test.
@@ -123,7 +124,7 @@ func (o *Options) validate() error {
 		return err
 	}
 	if o.JUnit != "" {
-		return replaceable(o.JUnit, junitHeader)
+		return junit.Check(o.JUnit, "test")
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package optest
 import (
 	"cmp"
 	"context"
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"math"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"kuberow/golden/internal/endstate"
+	"kuberow/golden/junit"
 	"kuberow/internal/base/screen"
 )
 
@@ -319,57 +319,21 @@ func (t *test) notesOn(res *result) (text string) {
 	return text
 }
 
-const junitHeader = `<testsuites name="kuberow test"`
-
 // writeJUnit writes one test case for each result, and one for the error that ended the test, if any.
 func (t *test) writeJUnit(ended error) error {
-	type message struct {
-		Message string `xml:"message,attr"`
-		Text    string `xml:",chardata"`
-	}
-	type testCase struct {
-		Name    string   `xml:"name,attr"`
-		Class   string   `xml:"classname,attr"`
-		Time    string   `xml:"time,attr"`
-		Failure *message `xml:"failure"`
-		Error   *message `xml:"error"`
-		Skipped *message `xml:"skipped"`
-		Notes   string   `xml:"system-out,omitempty"`
-	}
-	var suite struct {
-		XMLName  xml.Name   `xml:"testsuite"`
-		Name     string     `xml:"name,attr"`
-		Tests    int        `xml:"tests,attr"`
-		Failures int        `xml:"failures,attr"`
-		Errors   int        `xml:"errors,attr"`
-		Skipped  int        `xml:"skipped,attr"`
-		Time     string     `xml:"time,attr"`
-		Cases    []testCase `xml:"testcase"`
-	}
-	seconds := func(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
+	var cases []junit.Case
 	for _, res := range t.results {
-		c := testCase{Name: res.fault.String(), Class: res.fault.kind, Time: seconds(res.took), Notes: t.notesOn(res)}
+		c := junit.Case{Name: res.fault.String(), Class: res.fault.kind, Time: junit.Seconds(res.took), Notes: t.notesOn(res)}
 		if res.problem != "" {
-			c.Failure = &message{res.problem, t.explain(res, len(res.details))}
-			suite.Failures++
+			c.Failure = &junit.Message{Summary: res.problem, Details: t.explain(res, len(res.details))}
 		} else if res.skipped != "" {
-			c.Skipped = &message{res.skipped, strings.Join(res.details, "\n")}
-			suite.Skipped++
+			c.Skipped = &junit.Message{Summary: res.skipped, Details: strings.Join(res.details, "\n")}
 		}
-		suite.Cases = append(suite.Cases, c)
+		cases = append(cases, c)
 	}
 	if ended != nil {
-		suite.Cases = append(suite.Cases, testCase{
-			Name: "test", Class: "test", Time: seconds(0), Error: &message{"the test could not run", ended.Error()},
-		})
-		suite.Errors++
+		message := &junit.Message{Summary: "the test could not run", Details: ended.Error()}
+		cases = append(cases, junit.Case{Name: "test", Class: "test", Error: message})
 	}
-	suite.Name = t.Operator
-	suite.Tests = len(suite.Cases)
-	suite.Time = seconds(time.Since(t.began))
-	text, err := xml.MarshalIndent(suite, "  ", "  ")
-	if err != nil {
-		return err
-	}
-	return replace(t.JUnit, fmt.Appendf(nil, "%s%s>\n%s\n</testsuites>\n", xml.Header, junitHeader, text))
+	return junit.Write(t.JUnit, "test", t.Operator, time.Since(t.began), cases)
 }

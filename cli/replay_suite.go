@@ -1,0 +1,215 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"kuberow/golden/junit"
+	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/screen"
+	"kuberow/internal/base/textfile"
+)
+
+// A replaySuite runs the files and directories that kuberow replay is given.
+type replaySuite struct {
+	junit    string
+	parallel int
+	update   bool
+	// replay runs one file. If same is false without an error, it has printed the differences. confirm may be nil.
+	replay func(path string, out io.Writer, confirm func(question string) bool) (same bool, err error)
+
+	printing sync.Mutex
+}
+
+// A suiteEntry is a recording, or a directory that has none, with its result.
+type suiteEntry struct {
+	path   string
+	same   bool
+	err    error
+	output bytes.Buffer
+	took   time.Duration
+}
+
+func (s *replaySuite) addFlags(c *cobra.Command) {
+	c.Flags().StringVar(&s.junit, "junit", "", "Write the results to this file as JUnit XML")
+	c.Flags().IntVar(&s.parallel, "parallel", 1, "Number of recordings to replay concurrently")
+}
+
+func (s *replaySuite) run(c *cobra.Command, args []string) error {
+	if s.parallel < 1 {
+		return Usage("--parallel must be at least 1")
+	}
+	if s.junit != "" {
+		if err := junit.Check(s.junit, "replay"); err != nil {
+			return err
+		}
+	}
+	began := time.Now()
+	entries := suiteEntries(args)
+	alone := len(args) == 1 && entries[0].path == args[0]
+	var group errgroup.Group
+	group.SetLimit(s.parallel)
+	for _, e := range entries {
+		group.Go(func() error {
+			s.runEntry(c, e, alone)
+			return nil
+		})
+	}
+	_ = group.Wait() // each entry holds its own error
+	if c.Context().Err() != nil {
+		return ExitStatus(130) // the errors would only say which step noticed the interrupt
+	}
+	var failed []string
+	var cases []junit.Case
+	for _, e := range entries {
+		cases = append(cases, e.junitCase())
+		if !e.same {
+			failed = append(failed, screen.Plain(e.path))
+		}
+	}
+	if s.junit != "" {
+		if err := junit.Write(s.junit, "replay", strings.Join(args, " "), time.Since(began), cases); err != nil {
+			return err
+		}
+	}
+	switch {
+	case alone && entries[0].err != nil:
+		return entries[0].err
+	case alone && len(failed) > 0:
+		return ExitStatus(1)
+	case len(failed) > 0:
+		return fmt.Errorf("%d of %d recordings failed: %s", len(failed), len(entries), strings.Join(failed, ", "))
+	case s.update:
+	case len(entries) == 1:
+		fmt.Fprintf(c.OutOrStdout(), "%s passed.\n", screen.Plain(entries[0].path))
+	default:
+		fmt.Fprintf(c.OutOrStdout(), "All %d recordings passed.\n", len(entries))
+	}
+	return nil
+}
+
+// runEntry holds back the output of a concurrent replay until it ends or asks a question.
+func (s *replaySuite) runEntry(c *cobra.Command, e *suiteEntry, alone bool) {
+	if c.Context().Err() != nil {
+		return
+	}
+	stdout := c.OutOrStdout()
+	out := stdout
+	heading := ""
+	if !alone {
+		heading = "=== " + screen.Plain(e.path) + "\n"
+	}
+	held := s.parallel > 1 && !alone
+	switch {
+	case held:
+		out = &e.output
+	case s.junit != "":
+		out = io.MultiWriter(stdout, &e.output)
+		fallthrough
+	default:
+		fmt.Fprint(stdout, heading)
+	}
+	printed := 0
+	lockAndFlush := func() {
+		s.printing.Lock()
+		if held {
+			fmt.Fprint(stdout, heading, e.output.String()[printed:])
+			printed = e.output.Len()
+		}
+	}
+	var confirm func(string) bool
+	if in, _ := c.InOrStdin().(*os.File); screen.Of(in).Terminal && screen.Of(stdout).Terminal {
+		confirm = func(question string) bool {
+			lockAndFlush()
+			defer s.printing.Unlock()
+			return screen.Confirm(c.Context(), in, stdout, question)
+		}
+	}
+	if e.err == nil {
+		began := time.Now()
+		e.same, e.err = s.replay(e.path, out, confirm)
+		e.took = time.Since(began)
+	}
+	e.same = e.same && e.err == nil
+	lockAndFlush()
+	defer s.printing.Unlock()
+	if e.err != nil && !alone && c.Context().Err() == nil {
+		printError(c.ErrOrStderr(), e.err)
+	}
+}
+
+func (e *suiteEntry) junitCase() junit.Case {
+	c := junit.Case{Name: filepath.ToSlash(e.path), Class: "replay", Time: junit.Seconds(e.took)}
+	switch {
+	case e.err != nil:
+		c.Error = &junit.Message{Summary: "the recording could not be replayed", Details: e.output.String() + e.err.Error()}
+	case !e.same:
+		c.Failure = &junit.Message{Summary: "the replay differs from the recording", Details: e.output.String()}
+	default:
+		c.Notes = e.output.String()
+	}
+	return c
+}
+
+// suiteEntries lists each recording once, so that two updates never race for a file.
+func suiteEntries(args []string) (entries []*suiteEntry) {
+	add := func(path string, err error) {
+		isListed := func(e *suiteEntry) bool { return filepath.Clean(e.path) == filepath.Clean(path) }
+		if !slices.ContainsFunc(entries, isListed) {
+			entries = append(entries, &suiteEntry{path: path, err: err})
+		}
+	}
+	for _, arg := range args {
+		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+			add(arg, nil)
+			continue
+		}
+		found := false
+		_ = fs.WalkDir(os.DirFS(arg), ".", func(name string, d fs.DirEntry, err error) error { // errors become entries
+			path := filepath.Join(arg, name)
+			switch {
+			case name != "." && d.IsDir() && strings.HasPrefix(d.Name(), "."):
+				return fs.SkipDir
+			case err != nil || !d.IsDir() && isRecording(path):
+				found = true
+				add(path, err)
+			}
+			return nil
+		})
+		if !found {
+			add(arg, fmt.Errorf(`%s has no recordings, which are files that end in .txt and have a "$" line`, arg))
+		}
+	}
+	return entries
+}
+
+var recordingLine = lazyregexp.New(`(?m)^([$!] |# kuberow recording)`)
+
+// isRecording skips the original that a conversion keeps, which has another extension, and a chart's notes, which
+// often show commands. A file that cannot be read counts, so that its replay reports why.
+func isRecording(path string) bool {
+	name := filepath.Base(path)
+	if filepath.Ext(name) != ".txt" || name == "NOTES.txt" || name[0] == '.' {
+		return false
+	}
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return err != nil
+	}
+	raw, err := os.ReadFile(path)
+	if err != nil || recordingLine().Match(raw) {
+		return true
+	}
+	text, _ := textfile.Decode(path, raw) // it may be in UTF-16; otherwise, it is no recording
+	return recordingLine().Match(text)
+}
