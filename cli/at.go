@@ -58,7 +58,7 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 		return fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(temporary)
-	if err := datadir.Fork(ctx, dir, temporary, m.Revision); err != nil {
+	if err := datadir.ForkWithHistory(ctx, dir, temporary, m.Revision); err != nil {
 		return err
 	}
 	config := server.DefaultConfig()

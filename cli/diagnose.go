@@ -28,7 +28,7 @@ func diagnoseCommand() *cobra.Command {
 objects that it affects. Without KIND/NAME, it covers all namespaces, or the one that -n names.
 
 It exits with status 1 if it finds a problem, and with 2 if an error prevents the diagnosis. It reads only the
-database, where its rules are SQL views: SELECT * FROM object_problems.
+database. Its rules are views in kuberow sql: SELECT * FROM object_problems.
 
 --at takes ` + moments + `.`,
 		Example: "  kuberow diagnose\n  kuberow diagnose deployment/web -n shop\n  kuberow diagnose --at -5m -o json",
@@ -60,13 +60,9 @@ database, where its rules are SQL views: SELECT * FROM object_problems.
 
 func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) error {
 	ctx := c.Context()
-	hasRules, err := diagnose.HasRules(ctx, db)
-	if err != nil {
-		return err
-	}
 	current := db // a copy from within a gap does not know of it
 	var periods []importgaps.Period
-	needsCopy := o.at != "now" || !hasRules
+	needsCopy := o.at != "now"
 	if needsCopy {
 		moment, err := datadir.MomentOf(ctx, db, o.at)
 		if err != nil {

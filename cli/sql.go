@@ -57,6 +57,7 @@ the query, and .help lists example queries.
 				return err
 			}
 			defer s.Close()
+			s.ReadUpgraded(c.Context())
 			s.Width = screen.Of(os.Stdout).Width
 			s.Format = format
 			return runSQL(c, s, nil, args)

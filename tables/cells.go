@@ -25,7 +25,12 @@ func Cells(ctx context.Context, q sqlx.QueryerContext, t Table, ids []int64) (ma
 	if err != nil {
 		return nil, err
 	}
-	rows, err := q.QueryContext(ctx, t.rowQuery(), list)
+	row, err := t.rowBody()
+	if err != nil {
+		return nil, err
+	}
+	rows, err := q.QueryContext(ctx,
+		"SELECT id, "+t.columnList("")+" FROM ("+row+") WHERE id IN (SELECT value FROM json_each(?))", list)
 	return collect(t, rows, err)
 }
 
@@ -106,16 +111,6 @@ func ListCells(ctx context.Context, q sqlx.QueryerContext, t Table, ids []int64)
 	marked, err := collect(t, rows, err)
 	maps.Copy(cells, marked)
 	return cells, err
-}
-
-// rowQuery selects the id and the cells from NAME_row, or from what that would be.
-func (t Table) rowQuery() string {
-	from := quote(t.Name + "_row")
-	if body, err := t.rowBody(); err == nil && t.Inline {
-		from = "(" + body + ")"
-	}
-	return "SELECT id, " + t.columnList("") + " FROM " + from +
-		" WHERE id IN (SELECT value FROM json_each(?))"
 }
 
 // listQuery takes the cells from NAME, which has no id: live finds it by the name.

@@ -36,7 +36,7 @@ type CustomColumn struct {
 func Custom(d Definition) Table {
 	t := Table{
 		Name: d.View, Group: d.Group, Resource: d.Resource, Resources: []Resource{{d.Group, d.Resource}},
-		Prefix: d.Prefix, Namespaced: d.Namespaced, Columns: nameColumn(), Inline: true,
+		Prefix: d.Prefix, Namespaced: d.Namespaced, Columns: nameColumn(), IsCustom: true,
 	}
 	if t.Name == "" {
 		t.Name = d.Resource
@@ -109,7 +109,7 @@ func CustomScale() Table {
 
 // withViews writes the two views of a custom table.
 func (t Table) withViews(cells, numeric []string) Table {
-	ns, row := "", quote(t.Name+"_row")
+	ns := ""
 	rowColumns := []string{"o.id"}
 	if t.Namespaced {
 		ns = "l.namespace, "
@@ -126,12 +126,11 @@ func (t Table) withViews(cells, numeric []string) Table {
 	}
 	// the end of the range: the prefix with its last slash counted up by one
 	end := strings.TrimSuffix(t.Prefix, "/") + "0"
+	row := "SELECT " + strings.Join(rowColumns, ",\n  ") + "\nFROM object AS o"
 	t.Views = []View{
-		{t.Name + "_row", t.customHeader(t.Name+"_row") + "SELECT " + strings.Join(rowColumns, ",\n  ") +
-			"\nFROM object AS o" + t.ownKind()},
+		{t.Name + "_row", t.customHeader(t.Name+"_row") + row + t.ownKind()},
 		{t.Name, t.customHeader(t.Name) + "SELECT " + ns + list +
-			"\nFROM live AS l JOIN " + row + " AS r USING (id)" +
-			"\nWHERE l.key >= " + text(t.Prefix) + " AND l.key < " + text(end)},
+			beforeRow + row + afterRow + text(t.Prefix) + " AND l.key < " + text(end)},
 	}
 	return t
 }

@@ -144,7 +144,7 @@ func TestCustomViewsAreShort(t *testing.T) {
 		{Name: "Age", Type: "date", JSONPath: ".metadata.creationTimestamp"},
 	}})
 	size := 0
-	for _, v := range table.Views {
+	for _, v := range table.Views[1:] { // the first is temporary
 		size += len(regexp.MustCompile(`--\|.*`).ReplaceAllString(v.SQL, "")) // descriptions are not kept
 	}
 	if size > 1100 {

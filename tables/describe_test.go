@@ -27,6 +27,7 @@ func (s *store) descriptions(t *testing.T) (rows []described) {
 func TestEverythingIsDescribed(t *testing.T) {
 	s := openStore(t)
 	s.install(t, cronTab, backups("a.io"), backups("b.io"))
+	s.storeAll(t)
 	texts := map[described]string{}
 	for _, d := range s.descriptions(t) {
 		key := described{Table: d.Table, Column: d.Column}
@@ -68,6 +69,7 @@ func TestDescriptionsInStockSQLite(t *testing.T) {
 		{Name: "Seen", Type: "date", JSONPath: ".status.seen"},
 	}
 	s.install(t, d)
+	s.storeAll(t)
 	s.MustExec("CREATE VIEW broken AS\n--| pods: \t\"\n\nSELECT 1; CREATE VIEW copy AS\n--| pods: mine\n\nSELECT 1")
 	for _, want := range []described{
 		{"kv", "", "one row per change to a key, with the object as it was written"},
@@ -156,6 +158,7 @@ func TestStartHereFollowsADeploymentToItsPods(t *testing.T) {
 func TestRowViewsKeepToTheirKind(t *testing.T) {
 	s := openStore(t)
 	s.install(t, cronTab)
+	s.storeAll(t)
 	putCustom(t, s, cronTab, "nightly", `{"metadata":{"name":"nightly"}}`)
 	s.put(t, write{key: "/registry/podtemplates/default/t", value: `{"metadata":{"name":"t"}}`})
 	s.put(t, write{key: "/registry/pods/default/p", value: `{"metadata":{"name":"p"}}`})
@@ -247,6 +250,7 @@ func viewEntries(rows []described) string {
 // reference formats the descriptions as Markdown.
 func reference(t *testing.T, s *store) string {
 	t.Helper()
+	s.storeAll(t)
 	var isTable []string
 	if err := s.Select(&isTable, "SELECT name FROM sqlite_schema WHERE type = 'table'"); err != nil {
 		t.Fatal(err)
@@ -287,4 +291,4 @@ const referenceLayout = "\n### Tables\n%s\n### Views\n%s\n### Resource views\n\n
 	"In `kuberow sql`, `.describe NAME` explains each. The list omits `namespace`, `name`, `age` and `age_seconds`.\n" +
 	"Cluster-scoped resources have no `namespace`, and a few views have no `age`.\n%s\n" +
 	"\n### Views behind diagnose\n\n`object_problems` combines these views, and describes their columns.\n" +
-	"In `kuberow sql`, `.tables diagnose` also lists their helper views.\n\n%s"
+	"All are [temporary](sql.md#temporary-views). `.tables diagnose` also lists their helper views.\n\n%s"

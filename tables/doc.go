@@ -6,7 +6,7 @@
 // same view, so that kubectl and sqlite3 can not disagree. For each kind there
 // are two views: NAME_row renders a kv row of the kind by id, also an old one and
 // also a tombstone (as what it deleted), and NAME is NAME_row over the rows
-// that live points at.
+// that live points at. Only NAME is installed, with the query of NAME_row in it.
 //
 // After kubectl's columns come those for sorting and filtering: age_seconds, and
 // the parts of a ratio, such as ready_count. A count is an integer or NULL. Where

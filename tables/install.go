@@ -18,7 +18,7 @@ import (
 // transaction of its own, or a connection or transaction of the caller's.
 type DB interface {
 	sqlx.QueryerContext
-	sqlx.ExecerContext
+	Conn
 }
 
 // beginner is a DB that can open the transaction which Install wants.
@@ -26,33 +26,43 @@ type beginner interface {
 	BeginTxx(ctx context.Context, opts *sql.TxOptions) (*sqlx.Tx, error)
 }
 
-// Install makes the views of all tables, and clock, object, history and why.
+// Install makes the views that belong in the file, and drops the temporary ones that no user needs there.
 // A user's own table, view or index keeps its name. That is an error only if the API needs the view.
 func Install(ctx context.Context, db DB) error {
 	have, err := installed(ctx, db)
 	if err != nil {
 		return err
 	}
-	for _, t := range all() {
+	stored, omitted := have.stored(all())
+	for _, t := range stored {
 		for _, v := range t.Views {
-			required := v.Name == t.Name+"_row" || t.ListName || v.Name == "object" || v.Name == "clock"
+			required := t.ListName && v.Name == t.Name || v.Name == "object" || v.Name == "clock"
 			if required && have.taken(v.Name) {
 				return fmt.Errorf("the name %s is reserved for a built-in view; rename or drop your %s of that name",
 					v.Name, have.objects[v.Name].Type)
 			}
 		}
 	}
-	missing := addMissing(all(), have)
-	return run(ctx, db, missing+script(all(), have))
+	drop := have.drop(func(o schemaObject) bool { return omitted[o.Name] && o.builtin() })
+	missing := addMissing(stored, have)
+	return run(ctx, db, drop+missing+script(stored, have))
 }
 
-// Outdated reports whether a database has built-in views, but not exactly those that Install would give it.
-func Outdated(ctx context.Context, db sqlx.QueryerContext) (bool, error) {
+// Outdated reports whether a database has built-in views, but Install would add or replace one.
+func Outdated(ctx context.Context, db Conn) (bool, error) {
 	have, err := installed(ctx, db)
-	if err != nil || !have.objects["pods_row"].builtin() {
+	if err != nil || !have.hasViews() {
 		return false, err
 	}
-	return script(all(), have) != "", nil
+	stored, _ := have.stored(all())
+	for _, t := range stored {
+		for _, v := range t.Views {
+			if !have.taken(v.Name) && have.objects[v.Name].SQL != v.SQL {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
 }
 
 // addMissing returns a script that adds the views whose names are free, and records them in have.

@@ -36,7 +36,10 @@ func InstallCustom(ctx context.Context, db DB, definitions []Definition) ([]Tabl
 			}
 		}
 	}
-	drop := have.drop(func(o schemaObject) bool { return o.customResource() != "" && !wanted[o.Name] })
+	install, omitted := have.stored(install)
+	drop := have.drop(func(o schemaObject) bool {
+		return o.customResource() != "" && (!wanted[o.Name] || omitted[o.Name])
+	})
 	return list, run(ctx, db, drop+script(install, have))
 }
 

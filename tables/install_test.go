@@ -38,7 +38,7 @@ func TestInstallAgain(t *testing.T) {
 	}
 	for _, table := range all() {
 		for _, v := range table.Views {
-			if diff := cmp.Diff(v.SQL, have.objects[v.Name].SQL); diff != "" {
+			if diff := cmp.Diff(v.SQL, have.objects[v.Name].SQL); diff != "" && !table.isTemporary(v) {
 				t.Errorf("view %s is not the one of the program (-want +got):\n%s", v.Name, diff)
 			}
 		}
@@ -81,6 +81,7 @@ func TestInstallInTransaction(t *testing.T) {
 // TestColumns compares each header with the views it describes.
 func TestColumns(t *testing.T) {
 	s := openStore(t)
+	s.storeAll(t)
 	columns := func(view string) []string {
 		rows, err := s.Query("SELECT * FROM " + view + " LIMIT 0")
 		if err != nil {
@@ -139,6 +140,7 @@ func TestColumns(t *testing.T) {
 // kv by their number; so are rows by id. Both SQLites plan for themselves.
 func TestPlans(t *testing.T) {
 	s := openStore(t)
+	s.storeAll(t)
 	for _, table := range All() {
 		for query, first := range map[string]string{
 			"SELECT * FROM " + table.Name:                                                                   "SEARCH l USING PRIMARY KEY (key>? AND key<?)",

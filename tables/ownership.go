@@ -4,6 +4,7 @@ package tables
 // that this package installed, which are the only ones it may replace or drop.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -41,10 +42,18 @@ type schema struct {
 }
 
 // installed reads the schema of the file.
-func installed(ctx context.Context, db sqlx.QueryerContext) (schema, error) {
+func installed(ctx context.Context, db Conn) (schema, error) { return readSchema(ctx, db, "main") }
+
+// readSchema reads the schema of the database main or temp.
+func readSchema(ctx context.Context, db Conn, database string) (schema, error) {
 	var rows []schemaObject
-	const query = `SELECT type, name, tbl_name AS "table", sql FROM sqlite_schema WHERE sql IS NOT NULL`
-	if err := sqlx.SelectContext(ctx, db, &rows, query); err != nil {
+	result, err := db.QueryContext(ctx,
+		`SELECT type, name, tbl_name AS "table", sql FROM `+database+`.sqlite_schema WHERE sql IS NOT NULL`)
+	if err != nil {
+		return schema{}, fmt.Errorf("read installed views: %w", err)
+	}
+	defer result.Close()
+	if err := cmp.Or(sqlx.StructScan(result, &rows), result.Err()); err != nil {
 		return schema{}, fmt.Errorf("read installed views: %w", err)
 	}
 	s := schema{map[string]schemaObject{}, map[string]schemaObject{}, map[string][]string{}}
@@ -60,6 +69,9 @@ func installed(ctx context.Context, db sqlx.QueryerContext) (schema, error) {
 	}
 	return s, nil
 }
+
+// hasViews reports whether any release has installed its views.
+func (s schema) hasViews() bool { return s.objects["object"].builtin() }
 
 // taken reports whether a name that this package would install belongs to something else.
 func (s schema) taken(name string) bool {

@@ -56,19 +56,19 @@ func TestUserObjectsSurvive(t *testing.T) {
 	s.expect(t, "SELECT name FROM sqlite_schema WHERE tbl_name = 'pods' ORDER BY 1",
 		"mine", "pods", "pods_delete", "pods_no_insert", "pods_read_only")
 
-	s.MustExec("DROP VIEW pods_row; CREATE VIEW pods_row AS SELECT 'mine'")
-	if err := Install(t.Context(), s); err == nil || !strings.Contains(err.Error(), "pods_row is reserved") {
+	s.MustExec("CREATE VIEW pods_row AS SELECT 'mine'; DROP VIEW clock; CREATE VIEW clock AS SELECT 'mine'")
+	if err := Install(t.Context(), s); err == nil || !strings.Contains(err.Error(), "clock is reserved") {
 		t.Errorf("Install: %v", err)
 	}
+	s.MustExec("DROP VIEW clock")
+	s.install(t)
 	s.expect(t, "SELECT * FROM pods_row", "mine")
 }
 
 func TestUnmarkedViewsAreUpgraded(t *testing.T) {
 	s := openStore(t)
-	pods, _ := For("", "pods")
-	for _, v := range pods.Views {
-		s.MustExec("DROP VIEW " + v.Name + ";" + strings.Replace(v.SQL, builtinMark, "", 1))
-	}
+	s.MustExec("DROP VIEW pods; CREATE VIEW pods_row AS\nSELECT o.id\nFROM object AS o;" +
+		"CREATE VIEW pods AS\nSELECT l.name\nFROM live AS l JOIN pods_row AS r USING (id)\nWHERE 1")
 	s.install(t)
 	s.expect(t, "SELECT count(*) FROM sqlite_schema WHERE type = 'view' AND NOT instr(sql, 'managed by')", "0")
 }

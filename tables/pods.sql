@@ -79,7 +79,8 @@ SELECT o.id,
   CASE
     WHEN p.json ->> '$.restarts' = 0 OR p.json ->> '$.last' IS NULL THEN CAST(p.json ->> '$.restarts' AS TEXT)
     ELSE (p.json ->> '$.restarts') || ' (' || {{since p.json ->> '$.last'}} || ' ago)'
-  END AS restarts_display -- restarts as kubectl prints it
+  END AS restarts_display, -- restarts as kubectl prints it
+  o.value ->> '$.status.phase' AS phase -- Pending, Running, Succeeded, Failed or Unknown; status says more
 FROM object AS o, json_each((
   SELECT json_object(
     'ready', sidecars_ready + iif(started, containers_ready, 0),
@@ -158,6 +159,6 @@ FROM object AS o, json_each((
 
 CREATE VIEW pods AS
 SELECT l.namespace, l.name, r.ready, r.status, r.restarts, r.age, r.ip, r.node, r.nominated_node, r.readiness_gates,
-  r.age_seconds, r.ready_count, r.container_count, r.restarts_display
+  r.age_seconds, r.ready_count, r.container_count, r.restarts_display, r.phase
 FROM live AS l JOIN pods_row AS r USING (id)
 WHERE l.key >= '/registry/pods/' AND l.key < '/registry/pods0';

@@ -12,9 +12,8 @@ SELECT 'autoscaler' AS rule, c.key, 'cannot scale' AS symptom,
   CASE
     WHEN reason = 'FailedGetScale' AND message LIKE '%not found%' THEN printf('Its target, %s/%s, does not exist.',
       lower(target.value ->> '$.kind'), target.value ->> '$.name')
-    WHEN message LIKE '%missing request for%' THEN printf('It measures usage as a percentage of the request, but a '
-      || 'container of %s/%s has no %s request.', lower(target.value ->> '$.kind'), target.value ->> '$.name',
-      {{upto {{rest message; 'missing request for '}}; ' '}})
+    WHEN message LIKE '%missing request for%' THEN 'It measures usage as a percentage of the request, so each '
+      || 'container of each pod that its target selects needs one. Its controller reports: ' || message
     WHEN (message LIKE '%could not find the requested resource%' OR message LIKE '%unable to handle the request%')
       -- Other servers provide the other types of metric.
       AND reason GLOB 'FailedGet*ResourceMetric' AND NOT EXISTS (SELECT * FROM object_conditions AS api
@@ -27,7 +26,8 @@ SELECT 'autoscaler' AS rule, c.key, 'cannot scale' AS symptom,
     c.key, '$.spec.scaleTargetRef', c.key, '$.spec.metrics',
     printf('/registry/%ss/%s/%s', replace(lower(target.value ->> '$.kind'), 'replicationcontroller', 'controller'),
       c.namespace, target.value ->> '$.name'),
-    '$.spec.template.spec.containers[0].resources'), '{}'),
+    '$.spec.template.spec.containers',
+    'selected', printf('/registry/pods/%s/%s', c.namespace, {{rest message; ' of Pod '}})), '{}'),
     {{identity 'reason', reason, 'target', target.value ->> '$.name', 'noRequest', message LIKE '%missing request%'}})
     AS suspects,
   'kubectl describe hpa ' || c.name AS command

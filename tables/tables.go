@@ -27,8 +27,8 @@ type Table struct {
 	Columns    []Column   // the cells in their order, also those that are not declared
 	Order      []string   // columns that a list is sorted by; empty for key order
 	ListName   bool       // a list marks names in a way that a single object does not: see ListCells
-	Views      []View     // the statements that make it, in order
-	Inline     bool       // cells are rendered without the views, which may not be installed
+	Views      []View     // the statements that make it, in order; the file gets only some (stored.go)
+	IsCustom   bool       // it is that of a custom resource
 
 	described []description // the columns of the view Name
 }
@@ -51,7 +51,7 @@ type Column struct {
 // Declared says whether the column is in a Table's columnDefinitions.
 func (c Column) Declared() bool { return c.Name != "" }
 
-// View is one installed view and its text, exactly as sqlite_schema keeps it.
+// View is one view and its text, exactly as sqlite_schema keeps it if it is installed.
 type View struct {
 	Name string
 	SQL  string
@@ -67,19 +67,27 @@ var all = sync.OnceValue(func() []Table {
 	var list []Table
 	var texts []string
 	for _, name := range names {
-		text, err := files.ReadFile(name)
-		if err != nil {
-			panic(fmt.Errorf("read embedded table %s: %w", name, err))
-		}
-		t, err := parse(string(text))
-		if err != nil {
-			panic(fmt.Errorf("parse embedded table %s: %w", name, err))
-		}
-		list, texts = append(list, t), append(texts, string(text))
+		text, _ := files.ReadFile(name) // parseFile reports a missing file
+		list, texts = append(list, parseFile(name)), append(texts, string(text))
 	}
 	describeViews(list, texts)
+	for _, t := range list {
+		t.foldRow()
+	}
 	return list
 })
+
+func parseFile(name string) Table {
+	text, err := files.ReadFile(name)
+	if err != nil {
+		panic(fmt.Errorf("read embedded table %s: %w", name, err))
+	}
+	t, err := parse(string(text))
+	if err != nil {
+		panic(fmt.Errorf("parse embedded table %s: %w", name, err))
+	}
+	return t
+}
 
 var viewNames = sync.OnceValue(func() map[string]bool {
 	names := map[string]bool{}

@@ -98,7 +98,7 @@ func TestViewsTolerateUnparsableValues(t *testing.T) {
 	}
 	for _, table := range all() {
 		for _, view := range table.Views {
-			if _, err := s.Exec("SELECT * FROM " + view.Name); err != nil {
+			if _, err := s.try(t, "SELECT * FROM "+view.Name); err != nil {
 				t.Errorf("%s: %v", view.Name, err)
 			}
 		}

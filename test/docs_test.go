@@ -93,6 +93,8 @@ func TestDocsQueriesCompile(t *testing.T) {
 	if err := store.WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) }); err != nil {
 		t.Fatal(err)
 	}
+	db := sqlx.MustConnect("sqlite", store.Path()) // the store's connections reject a query that scans a table
+	defer db.Close()
 	query := regexp.MustCompile(`(?m)^(?:\$ )?(?:\S*kuberow sql|sqlite3) [^"\n]*"(SELECT [^"]*)"`)
 	n := 0
 	for _, page := range docsPages(t) {
@@ -100,7 +102,8 @@ func TestDocsQueriesCompile(t *testing.T) {
 			if strings.HasSuffix(m[1], " loaves") { // whose kind the page has made
 				continue
 			}
-			if _, err := store.Reader().ExecContext(t.Context(), "EXPLAIN "+m[1]); err != nil {
+			withoutRows := "SELECT 1 FROM (" + strings.TrimSuffix(m[1], ";") + ") LIMIT 0"
+			if err := tables.Select(t.Context(), db, new([]int), withoutRows); err != nil {
 				t.Errorf("%s\n%s\n%v", page, m[1], err)
 			}
 			n++

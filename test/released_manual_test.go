@@ -43,9 +43,12 @@ func TestReleasedManual(t *testing.T) {
 }
 
 func releasedManual(t *testing.T) fs.FS {
+	return releasedFiles(t, "README.md", "docs", "examples", releasedGoExample)
+}
+
+func releasedFiles(t *testing.T, paths ...string) fs.FS {
 	var stderr strings.Builder
-	git := exec.Command("git", "-C", "..", "archive", "--format=zip", "-0", manualCommit,
-		"README.md", "docs", "examples", releasedGoExample)
+	git := exec.Command("git", append([]string{"-C", "..", "archive", "--format=zip", "-0", manualCommit}, paths...)...)
 	git.Stderr = &stderr
 	archive, err := git.Output()
 	if err != nil {

@@ -25,9 +25,10 @@ const queryOnly = "&_pragma=query_only(1)"
 var ErrNoCluster = errors.New("set --data-dir, or start a cluster with kuberow serve")
 
 // OpenToRead opens the database of a data directory for reading, whether or not a server is running.
-// A file with an older schema is read through an upgraded temporary copy, which closing the database removes.
+// A file with an older schema or older views is read through an upgraded temporary copy, which closing the database
+// removes.
 func OpenToRead(dir string) (*sqlx.DB, error) {
-	db, err := openCurrent(context.Background(), databasePath(dir), queryOnly)
+	db, err := openWithViews(context.Background(), databasePath(dir))
 	return db.DB, err
 }
 
@@ -113,26 +114,62 @@ func openCurrent(ctx context.Context, path, params string) (database, error) {
 	if err != nil || original.version == sqlstore.SchemaVersion {
 		return original, err
 	}
-	_ = original.Close()
 	if dbfile.HasWAL(path) { // an older server may be running
 		fmt.Fprintf(os.Stderr, "kuberow: %s has an older schema; reading a copy that will not show new writes\n", path)
 	}
-	dir, err := os.MkdirTemp("", "kuberow-read-")
+	return openUpgraded(ctx, original, params)
+}
+
+// openWithViews is openCurrent for a reader of views. It also upgrades a copy of a stopped file with older views.
+func openWithViews(ctx context.Context, path string) (database, error) {
+	db, err := openCurrent(ctx, path, queryOnly)
+	if err != nil || db.path != path || !IsStoppedAndOutdated(ctx, db, path) {
+		return db, err
+	}
+	return openUpgraded(ctx, db, queryOnly)
+}
+
+// IsStoppedAndOutdated reports whether db, which is open on path, has an older schema or older views, and no server.
+// It is false for an unreadable file, whose queries report the cause.
+func IsStoppedAndOutdated(ctx context.Context, db tables.Conn, path string) bool {
+	var version int64
+	if err := db.QueryRowContext(ctx, `PRAGMA user_version`).Scan(&version); err != nil {
+		return false
+	}
+	hasOldViews, _ := tables.Outdated(ctx, db)
+	isOlder := version < sqlstore.SchemaVersion || version == sqlstore.SchemaVersion && hasOldViews
+	return isOlder && sqlstore.CheckUnlocked(path) == nil
+}
+
+// openUpgraded closes a database, and opens an upgraded copy of it.
+func openUpgraded(ctx context.Context, original database, params string) (database, error) {
+	_ = original.Close()
+	copied, remove, err := TemporaryUpgrade(ctx, original.path)
 	if err != nil {
 		return database{}, err
 	}
-	remove := func() { _ = os.RemoveAll(dir) }
-	copied := filepath.Join(dir, "cluster.db")
-	var db database
-	if err = upgradedCopy(ctx, path, copied); err == nil {
-		db, err = openFile(ctx, copied, dbfile.Read, params, remove)
-	}
+	db, err := openFile(ctx, copied, dbfile.Read, params, remove)
 	if err != nil {
 		remove()
-		return database{}, fmt.Errorf("upgrade a temporary copy of %s: %w", path, err)
+		return database{}, err
 	}
 	db.version = original.version
 	return db, nil
+}
+
+// TemporaryUpgrade writes a copy of a database with the current schema and views. The caller must remove it.
+func TemporaryUpgrade(ctx context.Context, path string) (copied string, remove func(), err error) {
+	dir, err := os.MkdirTemp("", "kuberow-read-")
+	if err != nil {
+		return "", nil, err
+	}
+	remove = func() { _ = os.RemoveAll(dir) }
+	copied = filepath.Join(dir, "cluster.db")
+	if err := upgradedCopy(ctx, path, copied); err != nil {
+		remove()
+		return "", nil, fmt.Errorf("upgrade a temporary copy of %s: %w", path, err)
+	}
+	return copied, remove, nil
 }
 
 func upgradedCopy(ctx context.Context, from, to string) error {

@@ -17,8 +17,9 @@ import (
 
 // withoutHistory are the tables that are updated in place. A query for the past must not show their current rows.
 // The table setting stays, because views read from it whether the cluster was imported.
+// The table proposal stays too, without rows, because start_here has a query for it.
 var withoutHistory = []string{
-	"volume_file", "container_log", "proposal", "proposal_statement", "controller", "client_compaction",
+	"volume_file", "container_log", "controller", "client_compaction",
 	"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab", "api_request", "fault_rule",
 }
 
@@ -46,9 +47,29 @@ func OpenAt(ctx context.Context, dir string, revision int64) (*sqlx.DB, error) {
 	return db.DB, err
 }
 
-// CopyAt writes a database for queries of the past: a fork, and the history before the revision, which a fork leaves
-// out. It has the built-in views and those of the given custom resources.
-func CopyAt(ctx context.Context, from, path string, revision int64, custom []tables.Definition) (err error) {
+// ForkWithHistory is Fork for a cluster that stands still at the revision. It has the history until then.
+func ForkWithHistory(ctx context.Context, dir, into string, revision int64) error {
+	source, err := openCurrent(ctx, databasePath(dir), queryOnly)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = source.Close() }()
+	return createDatabase(into, func(path string) error { return copyPast(ctx, source.path, path, revision, "", nil) })
+}
+
+// CopyAt writes the database of ForkWithHistory for queries alone, so without the tables that only a server needs.
+// It has the built-in views and those of the given custom resources.
+func CopyAt(ctx context.Context, from, path string, revision int64, custom []tables.Definition) error {
+	script := `UPDATE main.store SET (cluster_id, forked_from) = (SELECT cluster_id, forked_from FROM source.store);
+		DROP TABLE main.` + strings.Join(withoutHistory, "; DROP TABLE main.") + ";"
+	return copyPast(ctx, from, path, revision, script, custom)
+}
+
+// copyPast writes a fork and the history before the revision, which a fork leaves out. Then it runs a script, for
+// which the original is attached as source, and installs the views.
+func copyPast(
+	ctx context.Context, from, path string, revision int64, then string, custom []tables.Definition,
+) (err error) {
 	if err := sqlstore.Fork(ctx, from, path, revision, FieldsOf); err != nil {
 		return err
 	}
@@ -64,21 +85,18 @@ func CopyAt(ctx context.Context, from, path string, revision int64, custom []tab
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	script := fmt.Sprintf(copyHistory, sqlstore.Columns("kv"), sqlstore.Columns("request"), sqlstore.Columns("raft_log"))
-	script += "DROP TABLE " + strings.Join(withoutHistory, "; DROP TABLE ")
-	if _, err := db.ExecContext(ctx, script, source); err != nil {
+	if _, err := db.ExecContext(ctx, script+then+"COMMIT; DETACH source", source); err != nil {
 		return fmt.Errorf("copy the history up to revision %d: %w", revision, err)
 	}
 	if err := tables.Install(ctx, db); err != nil {
-		return err
-	}
-	if _, err := db.ExecContext(ctx, dropRequestRules); err != nil {
 		return err
 	}
 	_, err = tables.InstallCustom(ctx, db, custom)
 	return err
 }
 
-// The clock stops at the revision. An import's clock may be pinned to an earlier time.
+// The clock stops at the revision. An import's clock may be pinned to an earlier time. Heartbeats may have been
+// compacted beyond the revision.
 const copyHistory = `
 	ATTACH ? AS source;
 	BEGIN;
@@ -87,13 +105,12 @@ const copyHistory = `
 	INSERT OR IGNORE INTO main.request (%[2]s)
 		SELECT %[2]s FROM source.request WHERE revision <= (SELECT current_revision FROM main.store);
 	INSERT INTO main.raft_log (%[3]s) SELECT %[3]s FROM source.raft_log WHERE idx <= (SELECT max(id) FROM main.request);
-	UPDATE main.store SET (cluster_id, forked_from, compact_revision) =
-		(SELECT cluster_id, forked_from, compact_revision FROM source.store);
+	UPDATE main.store SET compact_revision = min(current_revision, (SELECT compact_revision FROM source.store));
+	UPDATE main.sweep SET revision = (SELECT compact_revision FROM main.store);
+	UPDATE main.raft_state SET (snapshot_index, log_bytes) =
+		(SELECT coalesce(min(idx) - 1, snapshot_index), coalesce(sum(length(data)), 0) FROM main.raft_log);
+	INSERT INTO main.setting (name, value) SELECT name, value FROM source.setting
+		WHERE name IN ('` + dbfile.HistorySetting + `', '` + dbfile.LessonSetupSetting + `');
 	INSERT INTO main.clock_pin (now)
 		SELECT min(at / 1000000000, coalesce((SELECT max(now) FROM source.clock_pin), at))
-		FROM main.request ORDER BY revision DESC LIMIT 1;
-	COMMIT;
-	DETACH source;`
-
-// dropRequestRules lets object_problems work without the table api_request.
-const dropRequestRules = `DROP VIEW request_problems; CREATE VIEW request_problems AS SELECT * FROM problem_columns`
+		FROM main.request ORDER BY revision DESC LIMIT 1;`

@@ -15,18 +15,20 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/dbfile"
+	"kuberow/sqlstore"
 )
 
 // Viewer reads a database for a long time, during which servers may start and stop on it.
 type Viewer struct {
 	DB        *sqlx.DB
 	Untrusted *sqlx.DB // for a user's statements, which may be interrupted or leave state behind
-	Path      string   // the file that both read: an upgraded copy, if the original has an older schema
+	Path      string   // the file that both read: an upgraded copy, if the original is an older release's
 
-	original database
-	file     fs.FileInfo
-	monitor  *dbfile.Monitor
-	stale    atomic.Pointer[error] // the first failed check
+	original      database
+	schemaVersion int64 // SQLite's count of changes to the original's tables and views
+	file          fs.FileInfo
+	monitor       *dbfile.Monitor
+	stale         atomic.Pointer[error] // the first failed check
 }
 
 // DatabaseOf returns the database of a data directory. Of several members, it picks the one that is furthest ahead.
@@ -47,7 +49,10 @@ func OpenViewer(ctx context.Context, path string) (*Viewer, error) {
 	if v.file, err = os.Stat(path); err != nil {
 		return nil, errors.Join(err, v.Close())
 	}
-	current, err := openCurrent(ctx, path, queryOnly)
+	if err := original.GetContext(ctx, &v.schemaVersion, `PRAGMA schema_version`); err != nil {
+		return nil, errors.Join(err, v.Close())
+	}
+	current, err := openWithViews(ctx, path)
 	if err != nil {
 		return nil, errors.Join(err, v.Close())
 	}
@@ -90,7 +95,14 @@ func (v *Viewer) check(ctx context.Context) error {
 	if err := v.original.GetContext(ctx, &version, `PRAGMA user_version`); err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	if version > v.original.version {
+	isUpgraded := version > v.original.version
+	if v.Path != path && version == sqlstore.SchemaVersion && !isUpgraded { // only its views were older
+		if err := v.original.GetContext(ctx, &version, `PRAGMA schema_version`); err != nil {
+			return fmt.Errorf("read %s: %w", path, err)
+		}
+		isUpgraded = version != v.schemaVersion
+	}
+	if isUpgraded {
 		return fmt.Errorf("%s was upgraded", path)
 	}
 	return nil

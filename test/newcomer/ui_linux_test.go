@@ -146,17 +146,18 @@ func TestReleasedFilesOpenInTheUI(t *testing.T) {
 	u.run("./kuberow ui damaged.db", "kuberow: damaged.db is damaged or truncated")
 }
 
-func TestReleasedViewsCauseAWarningUntilAServerUpdatesThem(t *testing.T) {
+func TestReleasedViewsAreNotRead(t *testing.T) {
 	u := newUser(t)
 	e2e.Must(t, os.CopyFS(u.path(".kuberow"), os.DirFS("../testdata/d4a9d98")))
 	e2e.Must(t, u.command("gunzip .kuberow/cluster.db.gz").Run())
 	ui := u.openUI("./kuberow ui")
 	defer ui.stop()
-	query := func() string { return ui.send(http.MethodPost, "/sql", "SELECT 1") }
-	eventually(t, "older release", query)
+	query := func() string { return ui.send(http.MethodPost, "/sql", "SELECT phase FROM pods") }
+	eventually(t, `["Running"]`, query)
 	_, stop := u.serve(serveLine)
 	defer stop()
-	eventually(t, `"more":false}`, query)
+	u.run("./kuberow kubectl create configmap later", "created")
+	ui.awaitObject("configmaps", "later")
 }
 
 func TestUIFollowsAnOverwrittenSnapshot(t *testing.T) {

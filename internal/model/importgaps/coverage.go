@@ -7,7 +7,9 @@ package importgaps
 
 import (
 	"context"
+	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -75,14 +77,6 @@ type Record struct {
 	Gaps     []Gap // all that are known now, oldest first; a fork has none
 }
 
-// assumedEntries is the second half of the view import_coverage, which a stopped older database does not have.
-const assumedEntries = `
-	SELECT json_group_array(json_object('group', api_group, 'resource', resource, 'kind', kind, 'state', 'read',
-		'namespaces', json_array(iif(namespace = '', '*', namespace))))
-	FROM (SELECT api_group, resource, namespace, (SELECT value ->> '$.kind' FROM kv WHERE id = l.id) AS kind
-		FROM live AS l JOIN request AS r ON r.id = l.create_request_id WHERE r.agent GLOB '* (inferred)'
-		GROUP BY api_group, resource, namespace)`
-
 // Load reads the record as of a revision; 0 is the newest.
 func Load(ctx context.Context, db sqlx.QueryerContext, revision int64) (*Record, error) {
 	const query = `SELECT forked_from <> 0,
@@ -102,14 +96,18 @@ func Load(ctx context.Context, db sqlx.QueryerContext, revision int64) (*Record,
 }
 
 func (r *Record) loadEntries(ctx context.Context, db sqlx.QueryerContext, revision int64) error {
-	const query = `SELECT coalesce(
-		(SELECT value FROM kv WHERE key = ? AND mod_revision <= ? ORDER BY mod_revision DESC LIMIT 1),
-		(` + assumedEntries + `))`
+	const query = `SELECT value FROM kv WHERE key = ? AND mod_revision <= ? ORDER BY mod_revision DESC LIMIT 1`
 	if revision == 0 {
 		revision = math.MaxInt64
 	}
 	var text []byte
-	if err := sqlx.GetContext(ctx, db, &text, query, Key, revision); err != nil {
+	err := sqlx.GetContext(ctx, db, &text, query, Key, revision)
+	if errors.Is(err, sql.ErrNoRows) { // older imports stored no record
+		err = sqlx.GetContext(ctx, db, &text, `SELECT json_group_array(json_object('group', api_group,
+			'resource', resource, 'kind', kind, 'state', state, 'namespaces', json_array(namespace)))
+			FROM import_coverage`)
+	}
+	if err != nil {
 		return err
 	}
 	return json.Unmarshal(text, &r.Entries)

@@ -2,7 +2,6 @@ package lab
 
 import (
 	"database/sql"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -41,6 +40,9 @@ func TestTeachersNamesWinOverViews(t *testing.T) {
 		{`WITH owned_pods AS (SELECT 7) SELECT * FROM owned_pods`, "7"},
 		{`CREATE TEMP VIEW IF NOT EXISTS "Owned_Pods" AS SELECT 7; SELECT * FROM owned_pods`, "7"},
 		{`CREATE TEMP TABLE t AS SELECT 7; ALTER TABLE t RENAME TO lab_objects; SELECT * FROM lab_objects`, "7"},
+		// Graders of earlier builds name views that the file no longer has.
+		{`SELECT count(*) > 0 FROM main.pods_row JOIN live USING (id) JOIN pod_workloads USING (key)`, "1"},
+		{`CREATE VIEW mine AS SELECT * FROM workload_pods; SELECT count(*) FROM mine WHERE key GLOB '*/till'`, "2"},
 		// The views do not read the teacher's tables.
 		{`WITH pod_versions AS (SELECT 7) ` + countTillPods, "2"},
 		{`CREATE TEMP TABLE pod_versions AS SELECT 7 AS n; SELECT n + (` + countTillPods + `) FROM pod_versions`, "9"},
@@ -68,7 +70,6 @@ func TestShellKeepsNoViews(t *testing.T) {
 	defer func() { must(t, s.Close()) }()
 	s.Format = "csv"
 	s.NoHeader = true
-	s.Stderr = io.Discard // it warns that a grader's database differs from a server's
 	must(t, s.Run(t.Context(), `CREATE TEMP TABLE pod_versions (n)`))
 	must(t, s.Run(t.Context(), countTillPods+`; SELECT name FROM temp.sqlite_schema`))
 	if got := strings.Join(strings.Fields(out.String()), " "); got != "2 pod_versions" {

@@ -11,6 +11,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/server"
+	"kuberow/tables"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/inspect/diagnose"
@@ -136,7 +137,7 @@ const failedProbesSQL = `
 // reportFailedProbes reports a probe after its first restart. For diagnose, that is not yet a crash loop.
 func (t *planTrial) reportFailedProbes(ctx context.Context, db *sqlx.DB) error {
 	var failures []struct{ Key, Namespace, Name, Container, Probe, Message string }
-	if err := db.SelectContext(ctx, &failures, failedProbesSQL); err != nil {
+	if err := tables.Select(ctx, db, &failures, failedProbesSQL); err != nil {
 		return err
 	}
 	for _, f := range failures {

@@ -12,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/model/imagemodel"
+	"kuberow/tables"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/inspect/diagnose"
 )
@@ -203,7 +204,7 @@ func (r *review) stepsWhere(matches func(step int) bool) (steps []int) {
 // markStuckPods marks all failures if a pod does not work, and lacked something that the simulator cannot provide.
 func (r *review) markStuckPods(ctx context.Context) error {
 	var unhealthy []string
-	err := r.db.SelectContext(ctx, &unhealthy, `SELECT namespace || '/' || pod FROM unhealthy_pods WHERE node <> ''`)
+	err := tables.Select(ctx, r.db, &unhealthy, `SELECT namespace || '/' || pod FROM unhealthy_pods WHERE node <> ''`)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"kuberow/internal/model/imagemodel"
+	"kuberow/tables"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/inspect/diagnose"
 )
@@ -55,7 +56,7 @@ func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Findi
 		}
 		isTarget := f.Rule == "target-port"
 		if len(r.lab.Images) > 0 && !f.Certain && (isTarget || isOfProgram(f)) {
-			if err := r.db.SelectContext(ctx, &uses, portsSQL, f.Key); err != nil {
+			if err := tables.Select(ctx, r.db, &uses, portsSQL, f.Key); err != nil {
 				return nil, err
 			}
 		}
@@ -124,7 +125,7 @@ func (r *review) reportUnreadyTargets(ctx context.Context) error {
 		Namespace, Service, Images string
 		Port                       int
 	}
-	if err := r.db.SelectContext(ctx, &targets, unreadyTargetsSQL); err != nil {
+	if err := tables.Select(ctx, r.db, &targets, unreadyTargetsSQL); err != nil {
 		return err
 	}
 	for _, target := range targets {

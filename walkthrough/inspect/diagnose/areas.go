@@ -42,13 +42,6 @@ func (r *reader) runRules(ctx context.Context, objects, undecided selection, cul
 	whole := r.views.subquery("object_problems")
 	union := unionOfAreas().FindString(whole)
 	outer := strings.Replace(whole, union, oneRuleRow, 1)
-	if union == "" || strings.Contains(strings.ToUpper(outer), "UNION") { // someone has rewritten the view
-		err := r.queryFor(ctx, &problems, selectProblems+whole, objects)
-		for i, p := range problems {
-			problems[i].facts = factsOf(p.Suspects, p.Cause)
-		}
-		return problems, err
-	}
 	ruleRows, err := r.readAreas(ctx, r.views.areas(union, culprit), objects, undecided)
 	if err != nil {
 		return nil, err
@@ -87,11 +80,7 @@ func (v views) area(name string) string {
 	if name == "" {
 		return v.subquery("object_problems")
 	}
-	area := v.subquery(name)
-	if !strings.Contains(area, "FROM problem_columns") { // its columns may have other names
-		return "(SELECT * FROM problem_columns UNION ALL SELECT * FROM " + area + ")"
-	}
-	return area
+	return v.subquery(name)
 }
 
 // listIn returns the items in a comment of an area, or nil if it has no such comment.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"kuberow/tables"
 )
 
 // compareAreas checks that reading area by area finds the rows of object_problems, and returns their rules.
@@ -61,23 +63,14 @@ func TestCompilesOnlyAreasThatApply(t *testing.T) {
 	}
 }
 
-// A student can add a rule to the views in the database.
-func TestEditedUnion(t *testing.T) {
-	s := populate(t, 2)
-	const rule = `SELECT 'mine' AS rule, key, '' AS symptom, '' AS cause, NULL AS suspects, '' AS command
-		FROM live WHERE resource = 'services'`
-	s.MustExec("CREATE VIEW mine AS " + rule)
-	s.MustExec("CREATE VIEW unnamed AS SELECT 'mine', key, '', '', NULL, '' FROM mine")
-	var original string
-	if err := s.Get(&original, "SELECT sql FROM sqlite_schema WHERE name = 'object_problems'"); err != nil {
-		t.Fatal(err)
+// The file does not have the views of the rules, so their names are free.
+func TestUsersViewsDoNotChangeTheReport(t *testing.T) {
+	s := populate(t, 20)
+	want := s.run(Options{})
+	for _, name := range tables.DiagnosisViews() {
+		s.MustExec("CREATE VIEW " + name + " AS SELECT 'mine' AS key")
 	}
-	for _, added := range []string{"SELECT * FROM mine", "SELECT * FROM unnamed", rule} {
-		s.MustExec("DROP VIEW object_problems")
-		s.MustExec(strings.Replace(original, "\n) AS p", " UNION ALL "+added+") AS p", 1))
-		found := s.run(Options{Key: failingDeployment}).Findings
-		if !slices.ContainsFunc(found, func(f Finding) bool { return f.Rule == "mine" }) {
-			t.Errorf("%s: got %v", added, found)
-		}
+	if diff := cmp.Diff(want, s.run(Options{})); diff != "" || len(want.Findings) == 0 {
+		t.Errorf("of %d findings, -want +got:\n%s", len(want.Findings), diff)
 	}
 }

@@ -186,6 +186,13 @@ func (r *reader) problemsOf(ctx context.Context, objects selection, culprit stri
 		}
 		problems = append(problems, stale...)
 	}
+	if culprit == "" {
+		stale, err := r.staleAddresses(ctx, objects)
+		if err != nil {
+			return nil, err
+		}
+		problems = append(problems, stale...)
+	}
 	return problems, r.explainDenials(ctx, problems)
 }
 

@@ -64,20 +64,13 @@ type Options struct {
 	wholeCluster     bool // search all of it, for any culprit; only tests set it
 }
 
-// HasRules reports whether a database has the views. One that an earlier release served last does not.
-func HasRules(ctx context.Context, db sqlx.QueryerContext) (has bool, err error) {
-	err = sqlx.GetContext(ctx, db, &has,
-		`SELECT count(*) FROM sqlite_schema WHERE type = 'view' AND name = 'problem_origins'`)
-	return has, err
-}
-
 // Run diagnoses the state of a database at one instant.
 func Run(ctx context.Context, db *sqlx.DB, o Options) (*Report, error) {
 	tx, err := db.BeginTxx(ctx, &sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = tx.Rollback() }()
+	defer func() { _ = tx.Rollback() }() // which drops the temporary views
 	r, err := newReader(ctx, tx, o.Logs)
 	if err != nil {
 		return nil, fmt.Errorf("diagnose: %w", err)
@@ -139,8 +132,10 @@ func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
 		return nil, err
 	}
 	report.Waiting = slices.DeleteFunc(waiting, func(s Symptom) bool { return !inScope(s) })
-	report.Unchecked, err = r.unchecked(ctx, o, rows.asked)
-	return report, err
+	if report.Unchecked, err = r.unchecked(ctx, o, rows.asked); err != nil {
+		return nil, err
+	}
+	return report, r.noteForbidden(ctx, report)
 }
 
 func (r *reader) finding(ctx context.Context, g *group) (f Finding, err error) {

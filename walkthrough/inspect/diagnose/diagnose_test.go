@@ -41,7 +41,7 @@ func TestCases(t *testing.T) {
 
 func ruleNames(t *testing.T) (names []string) {
 	var views []string
-	if err := openStore(t).Select(&views, `SELECT sql FROM sqlite_schema WHERE name GLOB '*problem*'`); err != nil {
+	if err := openStore(t).Select(&views, `SELECT sql FROM kuberow_schema WHERE name GLOB '*problem*'`); err != nil {
 		t.Fatal(err)
 	}
 	for _, match := range regexp.MustCompile(`'([a-z-]+)'\)? AS rule`).FindAllStringSubmatch(strings.Join(views, ""), -1) {
@@ -129,8 +129,9 @@ func TestPendingPodWaitsForTerminatingOne(t *testing.T) {
 			for i := range siblings {
 				pods = append(pods, fmt.Sprintf(pod, i, ""))
 			}
-			var got int
-			err := populate(t, 11, pods...).Get(&got, "SELECT count(*) FROM scheduling_problems")
+			var rules []string
+			err := populate(t, 11, pods...).Select(&rules, "SELECT rule FROM scheduling_problems")
+			got := len(rules)
 			if err != nil || got != want {
 				t.Errorf("%d siblings%s: got %d problems (%v), want %d", siblings, deletion, got, err, want)
 			}

@@ -39,6 +39,7 @@ var untriedGuesses = map[string]string{
 	"binding is likely incomplete":   "a role now allows the request",
 	"so the pods likely use the API": "the token was always turned off",
 	"likely rejects their tokens":    "the pod is newer than the account, or its token has been renewed",
+	"connections to it likely fail":  "the Service has its address again, or the container has started since",
 	"likely this error is out of":    "nothing that admission reads has changed since",
 	"The claim was likely meant for": "a client chose the claim's class, or the volume is much older",
 	"Its port is likely taken":       "the node has its own ports",
@@ -386,7 +387,7 @@ var (
 func ruleTexts(t *testing.T) (texts []string) {
 	t.Helper()
 	var views []string
-	const query = `SELECT sql FROM sqlite_schema
+	const query = `SELECT sql FROM kuberow_schema
 		WHERE name GLOB '*_problems' OR name IN ('problem_notes', 'problem_details')`
 	if err := openStore(t).Select(&views, query); err != nil {
 		t.Fatal(err)

@@ -91,12 +91,12 @@ func (g *group) followsFrom(cause *group, affected dependents) bool {
 	return false
 }
 
-// disconnects reports whether a group affects a workload as a client: it blocks a connection, invalidates its token,
-// or breaks the Service.
+// disconnects reports whether a group affects a workload as a client: it blocks a connection, invalidates its token
+// or an address, or breaks the Service.
 func (g *group) disconnects(workload string, affected dependents) bool {
 	symptom := g.symptomOf(workload)
 	if slices.Contains(g.members, symptom) {
-		return g.first.Rule == staleTokenRule ||
+		return g.first.Rule == staleTokenRule || g.first.Rule == staleAddressRule ||
 			slices.Contains([]string{networkArea, "connection_problems", "policy_problems"}, g.first.area)
 	}
 	return slices.ContainsFunc(g.symptoms, func(s Symptom) bool {
@@ -114,8 +114,12 @@ func (g *group) symptomOf(key string) Symptom {
 }
 
 // isGuess reports whether a problem rests only on the ports and addresses that imported objects declare. Real clusters
-// are full of unused ones, and nothing shows that this one has ever worked or is needed.
+// are full of unused ones, and nothing shows that this one has ever worked or is needed. A container may also have read an
+// outdated address only once.
 func (p problem) isGuess() bool {
+	if p.Rule == staleAddressRule {
+		return true
+	}
 	return !p.Certain && p.origin.whyNone == beforeImport &&
 		slices.Contains([]string{"target-port", "wide-selector", "service-name", "service-port", "connection"}, p.Rule)
 }

@@ -7,7 +7,7 @@ import (
 
 // notes returns the rows of problem_notes, except those for an object that a finding already involves.
 func (r *reader) notes(ctx context.Context, o Options, groups []*group) (notes []Finding, err error) {
-	if r.views["problem_notes"] == "" || o.onlyDependencies { // an earlier release lacks the view
+	if o.onlyDependencies {
 		return nil, nil
 	}
 	view := r.views.subquery("problem_notes")

@@ -43,7 +43,7 @@ type period struct {
 }
 
 func (r *reader) originOf(ctx context.Context, p problem) (origin, error) {
-	if p.Rule == staleTokenRule {
+	if p.Rule == staleTokenRule || p.Rule == staleAddressRule {
 		return p.origin, nil
 	}
 	q, err := r.newInquiry(ctx, p)

@@ -62,6 +62,9 @@ func (p *past) setUp(ctx context.Context) error {
 	for _, d := range definitions {
 		p.undefined[d.Name] += d.SQL + "\n;"
 	}
+	for name, definition := range p.views { // in place of a user's table of that name
+		p.undefined[name] = definition + "\n;"
+	}
 	// With today's denied requests, the rule tells whether the roles of the past would have allowed them.
 	if p.undefined["api_request"] != "" { // the copy that --at makes lacks the table
 		err := p.copyRows(ctx, "api_request", `id IN (SELECT max(id) FROM api_request WHERE denied
@@ -75,7 +78,7 @@ func (p *past) setUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := p.define(ctx, "request"); err != nil { // the network model reads it without a reader
+	if err := p.define(ctx, "request import_coverage"); err != nil { // the network model reads them without a reader
 		return err
 	}
 	return p.exec(ctx, `INSERT INTO clock_pin (now) VALUES (0)`)

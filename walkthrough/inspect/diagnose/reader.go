@@ -7,6 +7,8 @@ import (
 	"github.com/jmoiron/sqlx"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/tables"
 )
 
 // A reader runs queries in one transaction.
@@ -16,7 +18,7 @@ type reader struct {
 	views      views
 	statements map[string]*sqlx.Stmt // preparing one costs more than running it; the transaction closes them
 
-	beforePrepare func(ctx context.Context, statement string) error // may be nil
+	beforePrepare func(ctx context.Context, statement string) error // creates the views that it reads
 
 	working      map[[2]string]bool // the keys and symptoms that the network model refutes
 	networkError error              // why there is no network model
@@ -31,17 +33,16 @@ type reader struct {
 }
 
 func newReader(ctx context.Context, tx *sqlx.Tx, logs bool) (*reader, error) {
-	r := &reader{tx: tx, logs: logs, views: views{}, statements: map[string]*sqlx.Stmt{}}
+	temporary, err := tables.NewTemporary(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	r := &reader{tx: tx, logs: logs, views: temporary.Definitions(), statements: map[string]*sqlx.Stmt{}}
+	r.beforePrepare = temporary.CreateFor
 	r.working = map[[2]string]bool{}
 	r.versions = map[string][]*version{}
 	r.origins = map[[3]string]origin{}
-	var found []struct{ Name, SQL string }
-	err := r.query(ctx, &found, `SELECT name, sql FROM sqlite_schema
-		WHERE type = 'view' AND (name GLOB '*problem*' OR name = 'object_symptoms')`)
-	for _, v := range found {
-		r.views[v.Name] = v.SQL
-	}
-	return r, err
+	return r, nil
 }
 
 func (r *reader) closePast() {
@@ -51,7 +52,7 @@ func (r *reader) closePast() {
 	}
 }
 
-// views are the CREATE VIEW statements of the rules, by name, as the database has them.
+// views are the CREATE VIEW statements of the temporary views, such as the rules, by name.
 type views map[string]string
 
 // subquery returns what to write after FROM to select from a view. Its text compiles faster than its name, because
@@ -65,12 +66,10 @@ func (v views) subquery(name string) string {
 
 func (r *reader) query(ctx context.Context, into any, query string, args ...any) (err error) {
 	statement := r.statements[query]
-	if statement == nil && r.beforePrepare != nil {
+	if statement == nil {
 		if err := r.beforePrepare(ctx, query); err != nil {
 			return err
 		}
-	}
-	if statement == nil {
 		statement, err = r.tx.PreparexContext(ctx, query) //nolint:sqlclosecheck // the transaction closes it
 		if err != nil {
 			return err

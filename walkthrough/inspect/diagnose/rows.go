@@ -61,20 +61,21 @@ func (r *reader) read(ctx context.Context, o Options) (*rows, error) {
 	if key == "" {
 		return r.readAll(ctx)
 	}
-	var asked object
-	err := r.tx.GetContext(ctx, &asked, `SELECT api_group, resource, namespace,
+	var matches []object
+	err := r.query(ctx, &matches, `SELECT api_group, resource, namespace,
 		coalesce((SELECT workload_key FROM pod_workloads WHERE key = ?1),
 			(SELECT parent.key FROM owner JOIN live AS parent USING (uid)
 				WHERE owner.key = ?1 AND parent.uid <> '' AND parent.resource = 'deployments'), ?1) AS workload
 		FROM live WHERE key = ?1`, key)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil, fmt.Errorf("%s %w", key, ErrNotFound)
-	}
 	if err != nil {
 		return nil, err
 	}
+	if len(matches) == 0 {
+		return nil, fmt.Errorf("%s %w", key, ErrNotFound)
+	}
+	asked := matches[0]
 	var start []string
-	if err := r.tx.SelectContext(ctx, &start, standIns, key); err != nil {
+	if err := r.query(ctx, &start, standIns, key); err != nil {
 		return nil, err
 	}
 	if slices.Contains(culprits, asked.Resource) && !o.onlyDependencies {

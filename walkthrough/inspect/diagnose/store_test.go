@@ -31,6 +31,7 @@ type store struct {
 	*sqlx.DB
 	t        testing.TB
 	path     string
+	copied   string // see withRules
 	revision int64
 }
 
@@ -45,6 +46,11 @@ func openStore(t testing.TB) *store {
 	}
 	db.MustExec("INSERT INTO clock_pin VALUES (?)", noon.Unix())
 	return &store{DB: db, t: t, path: path}
+}
+
+// Select can read temporary views.
+func (s *store) Select(into any, query string, args ...any) error {
+	return tables.Select(s.t.Context(), s.DB, into, query, args...)
 }
 
 // toJSON converts the documents of a YAML file.
@@ -143,9 +149,26 @@ func otherSQLites() (programs []string) {
 	return programs
 }
 
+// withRules returns a copy of the file, in which a user's view has made kuberow store the rules.
+func (s *store) withRules() string {
+	s.t.Helper()
+	if s.copied != "" {
+		return s.copied
+	}
+	s.copied = filepath.Join(s.t.TempDir(), "rules.db")
+	s.MustExec("VACUUM INTO ?", s.copied)
+	db := sqlx.MustConnect("sqlite", s.copied+"?_pragma=synchronous(off)")
+	defer func() { _ = db.Close() }()
+	db.MustExec("CREATE VIEW mine AS SELECT 1 FROM problem_origins, problem_notes, object_symptoms")
+	if err := tables.Install(s.t.Context(), db); err != nil {
+		s.t.Fatal(err)
+	}
+	return s.copied
+}
+
 func (s *store) queryWith(program, query string, flags ...string) string {
 	s.t.Helper()
-	output, err := exec.Command(program, append(flags, "-readonly", s.path, query)...).CombinedOutput()
+	output, err := exec.Command(program, append(flags, "-readonly", s.withRules(), query)...).CombinedOutput()
 	if err != nil {
 		s.t.Fatalf("%s: %v\n%s", program, err, output)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -57,6 +58,8 @@ func (r *reader) newInquiry(ctx context.Context, p problem) (*inquiry, error) {
 		switch {
 		case entry.Key == "webhook":
 			err = r.addWebhook(ctx, q, entry.Path)
+		case entry.Key == "selected":
+			err = r.addSelected(ctx, q, entry.Path)
 		case entry.Key == "only":
 			q.only = strings.Fields(entry.Path)
 		case entry.Key == "partial":
@@ -103,6 +106,17 @@ func (r *reader) addInputs(ctx context.Context, q *inquiry) error {
 			AND field NOT GLOB '*imagePullSecrets*'`, q.Key)
 	q.fields = append(q.fields, sources...)
 	q.fields = append(q.fields, suspect{q.subject, q.template + ".spec"})
+	return err
+}
+
+// addSelected adds the labels of a pod, unless its workload is a suspect already.
+func (r *reader) addSelected(ctx context.Context, q *inquiry, pod string) error {
+	var workloads []string
+	err := r.query(ctx, &workloads, `SELECT workload_key FROM pod_workloads WHERE key = ?`, pod)
+	isOwner := func(s suspect) bool { return slices.Contains(workloads, s.Key) }
+	if len(workloads) > 0 && !slices.ContainsFunc(q.fields, isOwner) {
+		q.fields = append(q.fields, suspect{pod, "$.metadata.labels"})
+	}
 	return err
 }
 

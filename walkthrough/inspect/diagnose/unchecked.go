@@ -71,6 +71,28 @@ func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]stri
 
 const unrecorded = "denied API requests, which only kuberow serve --record-requests stores"
 
+// noteForbidden extends the note about unrecorded requests if a failing pod's log suggests a denial. Unlike the plain
+// note, that one is printed with findings.
+func (r *reader) noteForbidden(ctx context.Context, report *Report) error {
+	i := slices.Index(report.Unchecked, unrecorded)
+	if i < 0 || !r.logs || len(report.Findings) == 0 {
+		return nil
+	}
+	var keys, pods []string
+	for _, f := range report.Findings {
+		keys = append(keys, f.Key)
+		for _, affected := range f.Affects {
+			keys = append(keys, affected.Key)
+		}
+	}
+	err := r.query(ctx, &pods, `SELECT pod FROM live CROSS JOIN container_log ON pod_uid = uid
+		WHERE key IN `+listed+` AND CAST(log AS TEXT) LIKE '%forbidden%' LIMIT 1`, jsonList(keys))
+	for _, pod := range pods {
+		report.Unchecked[i] += `; the log of pod/` + pod + ` says "forbidden"`
+	}
+	return err
+}
+
 // uncheckedKinds tells the kinds that an import has in part from those that it lacks.
 func (r *reader) uncheckedKinds(ctx context.Context, namespace string) (notes []string, err error) {
 	var scopes, present, partial, absent []string

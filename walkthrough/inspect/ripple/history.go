@@ -15,6 +15,7 @@ import (
 
 	"kuberow/internal/base/dbfile"
 	"kuberow/internal/base/screen"
+	"kuberow/tables"
 )
 
 // History is every change that is kept: when, by whom, of what, and what it was. Read tells of one command line, this of an object, or of all.
@@ -34,21 +35,25 @@ const verbColumn = `CASE WHEN q.agent GLOB '* (inferred)'
 	AND q.revision < (SELECT min(create_revision) FROM kv WHERE key = '/kuberow/import/completed')
 	THEN 'import' ELSE q.verb END AS verb`
 
-const columns = `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
+func columns() string {
+	return `kv.id, kv.mod_revision AS revision, kv.sub, kv.version, kv.prev_id, kv.key,
 	q.at, q.user, q.agent, q.command, ` + verbColumn + `, q.path, q.cause_revision, q.cause_inferred, q.step,
 	` + setupColumns + `, ` + reasonColumn + `,
 	coalesce(r.resource || '/' || substr(kv.key, length(r.prefix) + 1), kv.key) AS object,
 	-- an object is written with its kind first; the rest of it need not be read
-	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,` + podColumns
+	substr(CAST(coalesce(kv.value, p.value) AS TEXT), 1, 80) AS kind,` + podColumns()
+}
 
 // podColumns are Row.Status, Row.Ready and Row.Restart.
-const podColumns = `
+func podColumns() string {
+	return `
 	CASE WHEN r.resource = 'pods' AND kv.version > 1 AND q.user LIKE 'system:node:%' AND q.verb <> 'delete'
-		THEN (SELECT status FROM pods_row WHERE id = kv.id) ELSE '' END AS status,
+		THEN (SELECT status FROM ` + tables.PodsRow() + ` WHERE id = kv.id) ELSE '' END AS status,
 	CASE WHEN r.resource = 'pods' AND q.user LIKE 'system:node:%' THEN EXISTS (
 		SELECT 1 FROM json_each(kv.value, '$.status.conditions') AS c
 		WHERE c.value ->> 'type' = 'Ready' AND c.value ->> 'status' = 'True') ELSE 0 END AS ready,
 	` + restartColumn
+}
 
 // inLabSetup is true up to the first revision of a lab's marker, as in the view lab.
 const inLabSetup = `q.revision <= coalesce(
@@ -73,7 +78,7 @@ func Changes(ctx context.Context, db sqlx.QueryerContext, f Filter) ([]Row, erro
 	}
 	var rows []Row
 	err := sqlx.SelectContext(ctx, db, &rows, `
-		SELECT `+columns+` FROM kv JOIN request AS q ON q.id = kv.request_id `+joined+`
+		SELECT `+columns()+` FROM kv JOIN request AS q ON q.id = kv.request_id `+joined+`
 		WHERE kv.id > ?1 AND (?2 = '' OR kv.key = ?2) AND q.at >= ?3
 			AND CASE ?4 WHEN '' THEN ?2 <> '' OR coalesce(r.resource, '') NOT IN ('events', 'leases') ELSE r.resource = ?4 END
 			AND (?5 IN ('', q.user, q.agent, replace(q.agent, ' (inferred)', ''),
@@ -235,7 +240,7 @@ func (r *Row) short() string { return strings.Replace(r.Object, "/default/", "/"
 func What(ctx context.Context, db sqlx.QueryerContext, key string, revision int64) (string, error) {
 	var rows []Row
 	err := sqlx.SelectContext(ctx, db, &rows, `
-		SELECT `+columns+` FROM kv JOIN request AS q ON q.id = kv.request_id `+joined+` WHERE kv.key = ? AND kv.mod_revision = ?`, key, revision)
+		SELECT `+columns()+` FROM kv JOIN request AS q ON q.id = kv.request_id `+joined+` WHERE kv.key = ? AND kv.mod_revision = ?`, key, revision)
 	if err != nil || len(rows) == 0 {
 		return "", err
 	}

@@ -91,7 +91,7 @@ func Read(ctx context.Context, db sqlx.QueryerContext, origin int64) ([]Row, err
 func ReadAfter(ctx context.Context, db sqlx.QueryerContext, origin, revision int64) ([]Row, error) {
 	var rows []Row
 	err := sqlx.SelectContext(ctx, db, &rows, `
-		SELECT `+columns+`, `+foldColumns+` FROM request AS q JOIN kv ON kv.mod_revision = q.revision `+joined+`
+		SELECT `+columns()+`, `+foldColumns+` FROM request AS q JOIN kv ON kv.mod_revision = q.revision `+joined+`
 		WHERE q.origin = ? AND q.revision > ? ORDER BY kv.id`, origin, revision)
 	if err != nil {
 		return nil, fmt.Errorf("read the ripple of revision %d: %w", origin, err)
@@ -102,7 +102,7 @@ func ReadAfter(ctx context.Context, db sqlx.QueryerContext, origin, revision int
 // Of gives what one request wrote.
 func Of(ctx context.Context, db sqlx.QueryerContext, request int64) ([]Row, error) {
 	var rows []Row
-	err := sqlx.SelectContext(ctx, db, &rows, `SELECT `+columns+` FROM request AS q JOIN kv ON kv.mod_revision = q.revision `+joined+` WHERE q.id = ? ORDER BY kv.id`, request)
+	err := sqlx.SelectContext(ctx, db, &rows, `SELECT `+columns()+` FROM request AS q JOIN kv ON kv.mod_revision = q.revision `+joined+` WHERE q.id = ? ORDER BY kv.id`, request)
 	if err != nil {
 		return nil, fmt.Errorf("read what request %d wrote: %w", request, err)
 	}

@@ -35,7 +35,7 @@ func (t *Tracer) Load(ctx context.Context, ids []int64) error {
 			UNION
 			SELECT q.cause_id FROM wanted CROSS JOIN kv USING (id) CROSS JOIN request AS q ON q.id = kv.request_id
 		)
-		SELECT `+columns+`, iif(q.cause_revision <> 0 AND q.cause_id < kv.id, q.cause_id, 0) AS cause_id
+		SELECT `+columns()+`, iif(q.cause_revision <> 0 AND q.cause_id < kv.id, q.cause_id, 0) AS cause_id
 		FROM wanted CROSS JOIN kv ON kv.id = wanted.id CROSS JOIN request AS q ON q.id = kv.request_id `+joined,
 		string(list))
 	if err != nil {

@@ -41,7 +41,7 @@ func readChain(ctx context.Context, db sqlx.QueryerContext, argument any, first 
 			q.cause_inferred, `+setupColumns+`, `+reasonColumn+`,
 			coalesce((SELECT resource || '/' || substr(coalesce(kv.key, q.key), length(prefix) + 1) FROM resource
 				WHERE prefix = substr(coalesce(kv.key, q.key), 1, length(prefix)) ORDER BY length(prefix) DESC LIMIT 1), coalesce(kv.key, q.key)) AS object,
-			coalesce(substr(CAST(kv.value AS TEXT), 1, 80), '') AS kind, `+podColumns+`
+			coalesce(substr(CAST(kv.value AS TEXT), 1, 80), '') AS kind, `+podColumns()+`
 		FROM chain JOIN request AS q ON q.revision = chain.revision LEFT JOIN kv ON kv.id = chain.id AND kv.mod_revision = q.revision
 		`+joined+` ORDER BY n`, argument)
 	if err != nil {
@@ -94,7 +94,7 @@ func Because(ctx context.Context, db sqlx.QueryerContext, id int64) ([]Row, erro
 			SELECT n + 1, kv.id, kv.request_id FROM chain JOIN request AS effect ON effect.id = chain.request_id
 			JOIN kv ON kv.id = effect.cause_id WHERE effect.cause_revision <> 0 AND effect.cause_revision < effect.revision
 		)
-		SELECT `+columns+` FROM chain JOIN kv ON kv.id = chain.id JOIN request AS q ON q.id = kv.request_id `+joined+` ORDER BY n`, id)
+		SELECT `+columns()+` FROM chain JOIN kv ON kv.id = chain.id JOIN request AS q ON q.id = kv.request_id `+joined+` ORDER BY n`, id)
 	if err != nil {
 		return nil, fmt.Errorf("read why row %d was written: %w", id, err)
 	}

@@ -8,7 +8,8 @@ import (
 func TestDescribe(t *testing.T) {
 	s, out := open(t)
 	s.Width = 80
-	for _, statement := range []string{"CREATE TABLE my_notes (note)", ".describe PODS", ".describe my_notes", ".describe"} {
+	for _, statement := range []string{"CREATE TABLE my_notes (note)", ".describe PODS", ".describe my_notes", ".describe",
+		".describe leases_row", ".describe object_problems", ".schema config_problems"} {
 		if err := s.Run(t.Context(), statement); err != nil {
 			t.Fatal(err)
 		}
@@ -17,6 +18,9 @@ func TestDescribe(t *testing.T) {
 		"pods                      one row per pod, a group of containers that run\n",
 		"\n  restarts                how many times its containers have restarted\n",
 		"\nmy_notes\n  note\n",
+		"\n  id                      kv.id of this version\n",
+		"\n  certain                 1 if the rows prove the cause\n",
+		"\nCREATE VIEW config_problems AS\n",
 		"\ncertificatesigningrequests\n                          one row per request for a certificate\n",
 	} {
 		if !strings.Contains(out.String(), want) {
@@ -32,6 +36,7 @@ func TestErrorsSuggestANextStep(t *testing.T) {
 		{"SELECT id FROM deployments", "id is a column of deployments_row, "},
 		{"SELECT verdict FROM pods", "verdict is a column of verdicts"},
 		{"UPDATE pod_containers SET image = 'nginx'", "UPDATE all_objects SET json"},
+		{"CREATE VIEW v AS SELECT * FROM jobs_row; DROP VIEW jobs_row; SELECT * FROM v", "reads this temporary view"},
 		{".describe nothing", ".tables"},
 		{".entry 99", "no such entry"},
 		{".entry last", "usage"},

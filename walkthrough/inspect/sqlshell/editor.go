@@ -125,7 +125,7 @@ func (s *Shell) candidates(ctx context.Context, before, word, tail string) []str
 	if strings.HasPrefix(word, ".") {
 		return dotCommands
 	}
-	tables, _ := s.column(ctx, `SELECT name FROM sqlite_schema
+	tables, _ := s.column(ctx, `SELECT name FROM kuberow_schema
 		WHERE type IN ('table', 'view') AND (name NOT GLOB '*_row' OR instr(?, '_'))`, word)
 	if beforeTable.MatchString(before) {
 		return tables
@@ -134,7 +134,11 @@ func (s *Shell) candidates(ctx context.Context, before, word, tail string) []str
 	words := strings.FieldsFunc(before+" "+tail, func(r rune) bool { return strings.ContainsRune(` ,;()"`, r) })
 	mentioned := slices.DeleteFunc(words, func(w string) bool { return !slices.Contains(tables, w) })
 	if len(mentioned) == 0 && before != "" {
-		mentioned = tables // the FROM clause is still to come
+		// The FROM clause is still to come.
+		columns, _ := s.column(ctx, `SELECT DISTINCT column_name FROM kuberow_descriptions WHERE column_name NOT NULL`)
+		names = append(names, columns...)
+		mentioned, _ = s.column(ctx, `SELECT name FROM sqlite_schema
+			WHERE type = 'table' OR type = 'view' AND NOT instr(sql, '--| ')`) // those that may lack descriptions
 	}
 	for _, table := range mentioned {
 		columns, _ := s.column(ctx, `SELECT name FROM pragma_table_info(?)`, table)

@@ -12,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"golang.org/x/term"
 
+	"kuberow/sqlstore/storetest"
 	"kuberow/tables"
 )
 
@@ -100,27 +101,25 @@ func TestInterruptRollsBack(t *testing.T) {
 	}
 }
 
-func TestOldViewsAreReported(t *testing.T) {
-	const replace = "DROP VIEW labels; CREATE VIEW labels AS\n"
-	for change, want := range map[string]int{
-		"CREATE VIEW mine AS SELECT 1":                                     0,
-		replace + "SELECT 'a view of the user'":                            0,
-		replace + "-- managed by kuberow: edits are overwritten\nSELECT 1": 1,
-		"DROP VIEW known_scopes":                                           1,
-	} {
-		path := tempFile(t, "")
-		db := sqlx.MustOpen("sqlite", path)
-		err := tables.Install(t.Context(), db)
-		db.MustExec(change)
-		if err := errors.Join(err, db.Close()); err != nil {
-			t.Fatal(err)
-		}
-		s, out := openCSV(t, path)
-		s.Stderr = out
-		err = errors.Join(s.Run(t.Context(), "SELECT 1"), s.Run(t.Context(), "SELECT 2"))
-		if err != nil || strings.Count(out.String(), "older release") != want {
-			t.Errorf("%s: got %q, %v", change, out, err)
-		}
+func TestOlderViewsAreNotRead(t *testing.T) {
+	store := storetest.Open(t)
+	err := store.WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error {
+		err := tables.Install(ctx, db)
+		_, replaceErr := db.ExecContext(ctx, "DROP VIEW known_scopes; CREATE VIEW known_scopes AS\n"+
+			"-- managed by kuberow: edits are overwritten\nSELECT 'older'")
+		return errors.Join(err, replaceErr)
+	})
+	if err := errors.Join(err, store.Close()); err != nil {
+		t.Fatal(err)
+	}
+	s, out := openCSV(t, store.Path())
+	s.ReadUpgraded(t.Context())
+	err = errors.Join(s.Run(t.Context(), "SELECT * FROM known_scopes"), s.Run(t.Context(), "CREATE TABLE t AS SELECT 1"))
+	if err != nil || !strings.HasPrefix(out.String(), "*\n") {
+		t.Errorf("got %q, %v", out, err)
+	}
+	if _, out := openCSV(t, store.Path(), "SELECT * FROM t"); out.String() != "1\n" {
+		t.Errorf("the file has %q of the write", out)
 	}
 }
 

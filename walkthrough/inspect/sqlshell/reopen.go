@@ -19,7 +19,7 @@ func (s *Shell) reopenIfReplaced(ctx context.Context) error {
 		// Neither statement reads the file.
 		err := file.Conn.QueryRowContext(ctx, "PRAGMA query_only").Scan(&file.queryOnly)
 		_, inTransaction := file.Conn.ExecContext(ctx, "BEGIN")
-		if err := errors.Join(err, file.Close()); err != nil {
+		if err := errors.Join(err, s.closeUpgraded(), file.Close()); err != nil {
 			return err
 		}
 		if inTransaction != nil {

@@ -11,12 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jmoiron/sqlx"
-	"github.com/jmoiron/sqlx/reflectx"
-
 	"kuberow/internal/base/dbfile"
 	"kuberow/server/datadir"
-	"kuberow/tables"
 	"kuberow/walkthrough/internal/sqlhelp"
 	"kuberow/walkthrough/internal/sqlquery"
 )
@@ -29,8 +25,9 @@ type Shell struct {
 	Bail     bool      // stop reading a pipe or file at the first error
 	Stderr   io.Writer // receives errors and notices; Open sets it to the output
 
-	file *database
-	out  io.Writer
+	file     *database
+	upgraded *upgraded // nil unless ReadUpgraded has found an older file
+	out      io.Writer
 }
 
 // database keeps one connection, so that transactions and temporary tables last from one statement to the next.
@@ -38,9 +35,8 @@ type database struct {
 	*dbfile.Session
 	path string
 
-	replaced     error // why the session is closed; nil while it is open
-	queryOnly    bool  // the one pragma that the next session inherits
-	viewsChecked bool
+	replaced  error // why the session is closed; nil while it is open
+	queryOnly bool  // the one pragma that the next session inherits
 }
 
 // Open opens the file. Statements wait up to 30 s for the server's own writes.
@@ -57,7 +53,7 @@ func Open(path string, out io.Writer) (*Shell, error) {
 
 // Close closes the file and rolls back any open transaction.
 func (s *Shell) Close() error {
-	return s.file.Close()
+	return errors.Join(s.closeUpgraded(), s.file.Close())
 }
 
 // Run runs SQL statements, or one dot command, and prints the results. It stops at the first error.
@@ -73,6 +69,7 @@ func (s *Shell) Run(ctx context.Context, statement string) error {
 	if statement = strings.TrimSpace(statement); strings.HasPrefix(statement, ".") {
 		run = s.dot
 	}
+	defer s.useUpgraded(ctx, statement)()
 	err := run(ctx, statement)
 	if err != nil && ctx.Err() != nil {
 		_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // fails if there is no transaction
@@ -90,7 +87,6 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	var lastProposal, changes int64
 	row := s.file.Conn.QueryRowContext(ctx, `SELECT coalesce(max(id), 0), total_changes() FROM proposal`)
 	isCluster := row.Scan(&lastProposal, &changes) == nil
-	s.warnOfOldViews(ctx)
 	for _, statement := range sqlquery.Split(script) {
 		r, err := s.executeWithGradeViews(ctx, statement)
 		if err != nil {
@@ -116,19 +112,6 @@ func (s *Shell) execute(ctx context.Context, statement string) (r result, err er
 		return err
 	})
 	return r, err
-}
-
-// warnOfOldViews is needed because views are stored in the file, and only a server updates them. It warns once.
-func (s *Shell) warnOfOldViews(ctx context.Context) {
-	if s.file.viewsChecked {
-		return
-	}
-	conn := &sqlx.Conn{Conn: s.file.Conn, Mapper: reflectx.NewMapperFunc("db", strings.ToLower)}
-	outdated, err := tables.Outdated(ctx, conn)
-	s.file.viewsChecked = err == nil // an unreadable file fails the script too
-	if outdated {
-		fmt.Fprintln(s.Stderr, "Warning:", sqlhelp.OldViews)
-	}
 }
 
 // result has no columns if the statement is not a query.

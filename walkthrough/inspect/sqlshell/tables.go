@@ -12,16 +12,16 @@ import (
 	"kuberow/walkthrough/internal/sqlhelp"
 )
 
-// tables prints one group. Without one, a terminal gets an overview that fits 24 lines, and a script gets all names.
+// tables prints one group. Without one, a terminal gets an overview of 24 lines, and a script the names in the file.
 func (s *Shell) tables(ctx context.Context, group string) error {
 	width := cmp.Or(s.Width, screen.Of(s.out).Width)
 	isGroup := slices.ContainsFunc(sqlhelp.Groups, func(g sqlhelp.Topic) bool { return g.Name == group })
 	if !isGroup && (group != "" || width == 0) {
-		return s.allTables(ctx, width)
+		return s.allTables(ctx, width, group != "")
 	}
 	r, err := s.query(ctx, sqlhelp.GroupedTables())
 	if err != nil { // the file has no descriptions; any other error occurs again
-		return s.allTables(ctx, width)
+		return s.allTables(ctx, width, false)
 	}
 	names := map[string][]string{}
 	for _, row := range r.texts(tableCell)[1:] {
@@ -53,15 +53,23 @@ func overview(names map[string][]string) string {
 	return b.String()
 }
 
-func (s *Shell) allTables(ctx context.Context, width int) error {
+func (s *Shell) allTables(ctx context.Context, width int, withTemporary bool) error {
 	var b strings.Builder
-	const isResource = `name || '_row' IN (SELECT name FROM sqlite_schema)`
-	for _, group := range []struct{ title, condition string }{
+	const (
+		isResource = `name || '_row' IN (SELECT name FROM kuberow_schema)`
+		isStored   = `name IN (SELECT name FROM sqlite_schema)`
+	)
+	groups := []struct{ title, condition string }{
 		{"Tables", `type = 'table' AND name NOT LIKE 'sqlite%'`},
-		{"Views", `type = 'view' AND name NOT GLOB '*_row' AND NOT ` + isResource},
+		{"Views", `type = 'view' AND name NOT GLOB '*_row' AND NOT ` + isResource + ` AND ` + isStored},
 		{"Resource views, matching kubectl get", `type = 'view' AND ` + isResource},
-	} {
-		names, err := s.column(ctx, `SELECT name FROM sqlite_schema WHERE `+group.condition+` ORDER BY name`)
+		{"Temporary views of kuberow diagnose", `name NOT GLOB '*_row' AND NOT ` + isStored},
+	}
+	if !withTemporary {
+		groups = groups[:len(groups)-1]
+	}
+	for _, group := range groups {
+		names, err := s.column(ctx, `SELECT name FROM kuberow_schema WHERE `+group.condition+` ORDER BY name`)
 		if err != nil {
 			return err
 		}

@@ -4,19 +4,14 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"path/filepath"
 	"sync"
 
-	"github.com/jmoiron/sqlx"
-
 	"kuberow/internal/base/screen"
 	"kuberow/server/datadir"
-	"kuberow/tables"
-	"kuberow/walkthrough/internal/sqlhelp"
 )
 
 // ServeFile serves the owner's page for a cluster.db or a snapshot until ctx is canceled, without changing the file.
@@ -34,19 +29,10 @@ func ServeFile(ctx context.Context, l net.Listener, path string, link func(key s
 		serve(ctx, l, headers(gate.guard(f)))
 	})
 	for file != nil {
-		if hasOldViews(ctx, file.viewer.DB) {
-			_, _ = fmt.Fprintln(log, "kuberow: warning:", sqlhelp.OldViews)
-		}
 		reason := f.show(ctx, file, start)
 		file = reopen(ctx, file.viewer, reason, log)
 	}
 	return nil
-}
-
-// hasOldViews is false for an unreadable file, whose queries fail anyway.
-func hasOldViews(ctx context.Context, db *sqlx.DB) bool {
-	outdated, err := tables.Outdated(ctx, db)
-	return err == nil && outdated
 }
 
 // shownFile tells the browser that a page shows a file, on which no server need be running.

@@ -35,7 +35,6 @@ type result struct {
 	Rows    [][]string `json:"rows"`
 	More    bool       `json:"more"` // rows were omitted
 	Error   string     `json:"error,omitempty"`
-	Warning string     `json:"warning,omitempty"`
 }
 
 func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
@@ -51,11 +50,6 @@ func (p *Page) serveSQL(w http.ResponseWriter, req *http.Request) {
 	r := result{Columns: []string{}, Rows: [][]string{}}
 	if err := p.runQuery(req, string(text), rowsAnswered+1, r.scan); err != nil {
 		r = result{Error: err.Error()}
-	}
-	// A server keeps its own views current, and a copy of the past gets new ones.
-	_, isFile := p.store.(*fileSource)
-	if isFile && !req.URL.Query().Has("at") && hasOldViews(req.Context(), p.sql) {
-		r.Warning = "Warning: " + sqlhelp.OldViews
 	}
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(r)
@@ -77,7 +71,7 @@ func (p *Page) runQuery(req *http.Request, query string, rows int, scan func(*sq
 			return errors.New("the query took longer than a second and was stopped; narrow it, or use kuberow sql")
 		}
 		if err != nil {
-			return sqlhelp.Explain(ctx, db, query, err)
+			return explain(ctx, db, query, err)
 		}
 		return nil
 	}
@@ -89,6 +83,16 @@ func (p *Page) runQuery(req *http.Request, query string, rows int, scan func(*sq
 		return err
 	}
 	return p.queryAt(req.Context(), at, run)
+}
+
+// explain adds a next step to the error of a query.
+func explain(ctx context.Context, db *sqlx.DB, query string, failure error) error {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return failure
+	}
+	defer conn.Close()
+	return sqlhelp.Explain(ctx, conn, query, failure)
 }
 
 // dotCommand translates the commands of kuberow sql that explore the schema into queries. It returns SQL unchanged.

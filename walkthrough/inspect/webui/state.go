@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"kuberow/sqlstore"
+	"kuberow/tables"
 	"kuberow/walkthrough/inspect/ripple"
 )
 
@@ -251,7 +252,7 @@ func (p *Page) readDots(ctx context.Context, pods []sqlstore.KV) error {
 	}
 	rows, err := p.db.QueryxContext(ctx, `
 		SELECT pod.id, coalesce(pod.name, ''), pod.node, pod.status, pod.ready, q.user, q.agent, q.step
-		FROM json_each(?) AS wanted JOIN pods_row AS pod ON pod.id = wanted.value JOIN kv ON kv.id = pod.id JOIN request AS q ON q.id = kv.request_id`, string(ids))
+		FROM json_each(?) AS wanted JOIN `+tables.PodsRow()+` AS pod ON pod.id = wanted.value JOIN kv ON kv.id = pod.id JOIN request AS q ON q.id = kv.request_id`, string(ids))
 	if err != nil {
 		return fmt.Errorf("read pods: %w", err)
 	}

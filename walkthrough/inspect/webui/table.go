@@ -125,9 +125,9 @@ func tableColumns(
 			switch summary := summaries[kv.ID]; {
 			case summary.failure.reason == unreadable:
 				return unreadableCell(c.Name, kv.Key)
-			case c.SQL == "age" && summary.created != 0 && !t.Inline:
+			case c.SQL == "age" && summary.created != 0 && !t.IsCustom:
 				return summary.created
-			case c.SQL == "last_seen" && summary.lastSeen != 0 && !t.Inline:
+			case c.SQL == "last_seen" && summary.lastSeen != 0 && !t.IsCustom:
 				return summary.lastSeen
 			}
 			return texts[i]
@@ -197,7 +197,7 @@ func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, n
 		if decoder.Decode(&values) != nil { // the view could not render the row
 			values = []any{path.Base(kv.Key)}
 		}
-		if t.Inline {
+		if t.IsCustom {
 			if values, err = p.redactCells(ctx, t, kv, values); err != nil {
 				return nil, err
 			}
@@ -228,7 +228,7 @@ func (p *Page) lastingCells(ctx context.Context, t tables.Table, rows []sqlstore
 	if len(missing) == 0 {
 		return found, nil
 	}
-	cacheable := t.Lasting() && !t.Inline // a CRD's columns can change
+	cacheable := t.Lasting() && !t.IsCustom // a CRD's columns can change
 	var read func(ids []int64) error
 	read = func(ids []int64) error {
 		batch, err := tables.LastingCells(ctx, p.db, t, ids)

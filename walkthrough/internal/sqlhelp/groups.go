@@ -42,13 +42,13 @@ func GroupedTables() string {
 			SELECT name, description, place, CASE
 				WHEN description = '' THEN 'yours'
 				WHEN place IS NOT NULL THEN 'core'
-				WHEN name || '_row' IN (SELECT name FROM sqlite_schema) OR instr(sql, '-- made for') THEN 'resources'
+				WHEN name || '_row' IN (SELECT name FROM kuberow_schema) OR instr(sql, '-- made for') THEN 'resources'
 				WHEN name GLOB 'raft_*' THEN 'raft'
 				WHEN name IN ('%s') THEN 'diagnose'
 				WHEN type = 'table' THEN 'server'
 				ELSE 'details'
 			END AS topic
-			FROM (%s) JOIN sqlite_schema USING (name) LEFT JOIN core USING (name) WHERE type <> 'trigger')
+			FROM (%s) JOIN kuberow_schema USING (name) LEFT JOIN core USING (name) WHERE type <> 'trigger')
 		SELECT listed.name, description, topic AS "group" FROM listed LEFT JOIN topics ON topics.name = topic
 		ORDER BY topics.place NULLS FIRST, listed.place, listed.name`,
 		numbered(Core), numbered(Groups), strings.Join(tables.DiagnosisViews(), "', '"), Tables)

@@ -1,5 +1,5 @@
 // Package sqlhelp explains a cluster's tables and views to someone who is typing SQL. kuberow sql and the web UI's
-// SQL box share it. All descriptions come from the view schema_descriptions.
+// SQL box share it. Its queries read tables.AllSchema and tables.AllDescriptions, so run them with package sqlquery.
 package sqlhelp
 
 import (
@@ -9,34 +9,33 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/tables"
+	"kuberow/walkthrough/internal/sqlquery"
 )
 
 // Tables lists the tables and views with their descriptions, including the user's own. NAME_row views are left out.
-const Tables = `WITH described AS MATERIALIZED (SELECT * FROM schema_descriptions WHERE column_name IS NULL)
-	SELECT name, coalesce(description, '') AS description FROM sqlite_schema LEFT JOIN described ON table_name = name
+const Tables = `WITH described AS MATERIALIZED (SELECT * FROM kuberow_descriptions WHERE column_name IS NULL)
+	SELECT name, coalesce(description, '') AS description FROM kuberow_schema LEFT JOIN described ON table_name = name
 	WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' AND (name NOT GLOB '*_row' OR description IS NULL)
 	ORDER BY name`
 
 // Describe lists a table or view, followed by its columns. It returns no rows for an unknown name.
 const Describe = `WITH described AS MATERIALIZED (
-		SELECT * FROM schema_descriptions WHERE table_name = ?1 COLLATE NOCASE)
+		SELECT * FROM kuberow_descriptions WHERE table_name = ?1 COLLATE NOCASE)
 	SELECT name, coalesce(description, '') AS description FROM (
-		SELECT -1 AS cid, name, NULL AS wanted FROM sqlite_schema
+		SELECT -1 AS cid, name, NULL AS wanted FROM kuberow_schema
 		WHERE name = ?1 COLLATE NOCASE AND type IN ('table', 'view')
 		UNION ALL SELECT cid, name, name FROM pragma_table_xinfo(?1)
 	) LEFT JOIN described ON column_name IS wanted ORDER BY cid`
 
 // Definition lists the statements that created a table or view, and its indexes.
-const Definition = `SELECT replace(sql, char(9), '  ') || ';' AS definition FROM sqlite_schema
+const Definition = `SELECT replace(sql, char(9), '  ') || ';' AS definition FROM kuberow_schema
 	WHERE tbl_name = ? COLLATE NOCASE AND type <> 'trigger' AND sql IS NOT NULL`
-
-// Queryer is a database or one of its connections.
-type Queryer interface {
-	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
-}
 
 var (
 	unknownColumn = regexp.MustCompile(`no such column: (?:[^\s"]+\.)?"?(\w+)`)
+	missingInFile = regexp.MustCompile(`no such table: main\.(\S+)`)
 	word          = regexp.MustCompile(`\w+`)
 )
 
@@ -49,12 +48,15 @@ var storedApart = map[string]string{
 }
 
 // Explain adds a next step to the error of a script, if it knows one.
-func Explain(ctx context.Context, db Queryer, script string, err error) error {
+func Explain(ctx context.Context, db *sql.Conn, script string, err error) error {
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "no such table") && len(columns(ctx, db)) == 0:
 		return fmt.Errorf("%w; .tables lists the tables and views of this older file; "+
 			"run kuberow serve once to add the newer ones", err)
+	case needsTemporary(text):
+		return fmt.Errorf("%w; a stored view or trigger reads this temporary view; "+
+			"to store that too, create yours in kuberow sql, or restart the server", err)
 	case strings.Contains(text, "no such table"):
 		return fmt.Errorf("%w; .tables lists the tables and views", err)
 	case strings.Contains(text, "because it is a view"):
@@ -72,25 +74,30 @@ func Explain(ctx context.Context, db Queryer, script string, err error) error {
 	return err
 }
 
+// needsTemporary reports whether an error is about a view that only kuberow's own connections have.
+func needsTemporary(message string) bool {
+	m := missingInFile.FindStringSubmatch(message)
+	return m != nil && (strings.HasSuffix(m[1], "_row") || slices.Contains(tables.DiagnosisViews(), m[1]))
+}
+
 type column struct{ table, name string }
 
 // columns lists the described columns, those of start_here's views first. A file without descriptions has none.
-func columns(ctx context.Context, db Queryer) (all []column) {
-	rows, err := db.QueryContext(ctx, `WITH first AS MATERIALIZED (SELECT step, name FROM start_here)
-		SELECT table_name, column_name FROM schema_descriptions LEFT JOIN first ON name = table_name
-		WHERE column_name IS NOT NULL ORDER BY step NULLS LAST, table_name`)
-	if err != nil {
-		return nil
-	}
-	defer func() { _ = rows.Close() }()
-	for rows.Next() {
-		var c column
-		if rows.Scan(&c.table, &c.name) != nil {
-			return nil
+func columns(ctx context.Context, db *sql.Conn) (all []column) {
+	const query = `WITH first AS MATERIALIZED (SELECT step, name FROM start_here)
+		SELECT table_name, column_name FROM kuberow_descriptions LEFT JOIN first ON name = table_name
+		WHERE column_name IS NOT NULL ORDER BY step NULLS LAST, table_name`
+	err := sqlquery.Query(ctx, db, query, func(rows *sql.Rows) error {
+		for rows.Next() {
+			var c column
+			if err := rows.Scan(&c.table, &c.name); err != nil {
+				return err
+			}
+			all = append(all, c)
 		}
-		all = append(all, c)
-	}
-	if rows.Err() != nil { // a hint from part of the list could point away from the right column
+		return nil
+	})
+	if err != nil { // a hint from part of the list could point away from the right column
 		return nil
 	}
 	return all

@@ -1,4 +1,5 @@
-// Package sqlquery runs SQL that a user wrote, so that canceling the context always stops it.
+// Package sqlquery runs SQL that a user wrote, so that canceling the context always stops it. A statement gets the
+// temporary views of package tables that it needs.
 //
 // The driver interrupts SQLite only until a query has produced its first row. A query that then searches forever
 // for the next row would never return. Query therefore wraps a SELECT in a MATERIALIZED common table expression,
@@ -18,6 +19,8 @@ import (
 
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
+
+	"kuberow/tables"
 )
 
 // Limits bound the result of a SELECT. Zero means no limit.
@@ -69,6 +72,10 @@ func run(ctx context.Context, conn *sql.Conn, text string, l Limits, scan func(*
 	if strings.ContainsRune(text, 0) {
 		return errors.New("the statement contains a NUL byte") // SQLite would ignore the rest
 	}
+	return tables.Run(ctx, conn, text, args, func(text string) error { return execute(ctx, conn, text, l, scan, args) })
+}
+
+func execute(ctx context.Context, conn *sql.Conn, text string, l Limits, scan func(*sql.Rows) error, args []any) error {
 	if IsSelect(text) {
 		columns, err := describe(ctx, conn, text)
 		if err != nil {

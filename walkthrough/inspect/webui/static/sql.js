@@ -2,7 +2,7 @@
 /* exported SQLBox */
 'use strict';
 
-/** @typedef {{ columns: string[], rows: string[][], more: boolean, error?: string, warning?: string }} QueryResult */
+/** @typedef {{ columns: string[], rows: string[][], more: boolean, error?: string }} QueryResult */
 
 /** Milliseconds between automatic runs, so that a busy cluster or a dragged timeline does not load the server. */
 const RERUN_DELAY = 500;
@@ -95,16 +95,14 @@ class SQLBox {
   async #run() {
     const { query, revision, live } = this.#wanted;
     /** @type {QueryResult} */
-    const { columns, rows, more, error, warning } = await (await this.#post(query, 'json')).json();
+    const { columns, rows, more, error } = await (await this.#post(query, 'json')).json();
     if (query !== this.#wanted.query) return;
-    if (error) throw new Error(warning ? `${error}. ${warning}` : error);
+    if (error) throw new Error(error);
     const count = `${more ? 'The first ' : ''}${num(rows.length)} row${rows.length === 1 ? '' : 's'}`;
     const previous = this.#output.querySelector('table');
     const focused = [...this.#output.querySelectorAll('.cell')].findIndex(cell => cell === document.activeElement);
     const moment = live ? 'the latest revision' : `revision ${revision}`;
-    write(this.#output, `<small class="soft">${count} at ${moment}</small>`
-      + (warning ? `<p class="bad">${esc(warning)}</p>` : '')
-      + resultHTML(query, columns, rows));
+    write(this.#output, `<small class="soft">${count} at ${moment}</small>` + resultHTML(query, columns, rows));
     const table = this.#output.querySelector('table');
     if (table && table !== previous) makeExplorable(table)[focused]?.focus({ preventScroll: true });
   }
