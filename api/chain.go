@@ -148,7 +148,7 @@ func (s *Server) reauthorize(w *writer, req *http.Request, info *request.Request
 
 // servedAside passes the request to the handler from Config.Aside, if there is one.
 func (s *Server) servedAside(w http.ResponseWriter, req *http.Request) bool {
-	if s.Aside == nil {
+	if s.Aside == nil || rest.ProposalFrom(req.Context()) != nil { // another member could not record its outcome
 		return false
 	}
 	other := s.Aside()

@@ -1,24 +1,24 @@
 package api
 
-// An edit is a write to the view all_objects, whose triggers (tables/triggers_objects.go) store it in a proposal.
-// It becomes the request of kubectl create, replace or delete.
+// An edit is a write to a view, whose triggers (tables/triggers.go) store it in a proposal with a verb.
+// It becomes the request of kubectl create, replace, patch or delete.
 //
 // The statement read the object some time ago, and controllers write all the time. An update therefore compares three
 // versions: the one that was read, the edited one and the current one. It keeps the changes of both sides, and is
-// rejected if they touch the same field. The PUT names the current resourceVersion, so that no later write is lost.
+// rejected if they touch the same field. The request names the current resourceVersion, so that no later write is lost.
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"reflect"
-	"strings"
+	"slices"
 
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -27,142 +27,159 @@ import (
 	"kuberow/sqlstore"
 )
 
-type edit struct {
-	Verb string          `json:"verb"` // create, update or delete
-	UID  string          `json:"uid"`  // of the row that the statement read
-	ID   int64           `json:"id"`   // kv.id of that row
-	JSON json.RawMessage `json:"json"` // the new object
-}
-
-// isEdit looks at the statement and not at the patch, so that an INSERT INTO proposal cannot pass for an edit.
-func isEdit(p sqlstore.Proposal) bool { return strings.HasSuffix(p.Command, " all_objects") }
-
-// applyEdit returns the object's key, which the proposal of a new object does not have yet.
-func (s *Server) applyEdit(ctx context.Context, p sqlstore.Proposal) (key string, err error) {
-	var edits [1]edit
-	if err := json.Unmarshal([]byte(p.Patch.String), &edits); err != nil {
-		return p.Key, fmt.Errorf("read the edit: %w", err)
-	}
-	e := edits[0]
-	header := s.statements.headerFor(p, s.Store.Revision())
-	object := decodeObject(e.JSON)
-	if e.Verb == "create" {
-		key, err = s.createObject(ctx, header, object)
-		return cmp.Or(key, p.Key), err
-	}
-	to, err := s.place(p.Key, object.GroupVersionKind().GroupVersion())
-	if err != nil {
-		return p.Key, err
-	}
-	switch e.Verb {
-	case "update":
-		return p.Key, s.updateObject(ctx, header, to, e)
-	case "delete":
-		return p.Key, s.deleteObject(ctx, header, to, e.UID)
-	}
-	return p.Key, fmt.Errorf("read the edit: unknown verb %q", e.Verb)
-}
-
 // decodeObject keeps numbers exact. The result has no fields if the text is not a JSON object.
 func decodeObject(text []byte) *unstructured.Unstructured {
 	fields, _ := fielddiff.Decode(text).(map[string]any)
 	return &unstructured.Unstructured{Object: fields}
 }
 
-// createObject returns the object's key, or "" if the object does not determine one.
-func (s *Server) createObject(
-	ctx context.Context, header http.Header, object *unstructured.Unstructured,
-) (key string, err error) {
-	kind := object.GroupVersionKind()
-	resource := s.Registry.ForKind(kind.GroupKind())
-	if resource == nil || resource.Version(kind.Version) == nil {
-		return "", fmt.Errorf("no matches for kind %q in version %q", object.GetKind(), object.GetAPIVersion())
-	}
-	to := place{resource: resource, version: kind.Version}
-	to.namespace = cmp.Or(object.GetNamespace(), metav1.NamespaceDefault)
-	if problems := content.IsPathSegmentName(to.namespace); len(problems) > 0 {
-		return "", fmt.Errorf("invalid namespace %q: %s", to.namespace, problems[0])
-	}
-	if name := object.GetName(); name != "" {
-		key = resource.Key(to.namespace, name)
-	}
+func (a *attempt) createObject(ctx context.Context, to place) error {
+	object := decodeObject([]byte(a.Value.String))
 	if err := checkNewStatus(to, object); err != nil {
-		return key, err
+		return err
 	}
 	body, err := json.Marshal(object.Object)
 	if err != nil {
-		return key, fmt.Errorf("encode the object: %w", err)
+		return fmt.Errorf("encode the object: %w", err)
 	}
-	created, err := s.send(ctx, header, http.MethodPost, to.path(""), body)
-	if err != nil {
-		return key, err
-	}
-	return resource.Key(to.namespace, decodeObject(created).GetName()), nil // the name may be generated
+	return a.send(ctx, http.MethodPost, to.path(""), body)
 }
 
 // deleteObject deletes dependents in the background, as kubectl does. The API's default would orphan a Job's pods.
-func (s *Server) deleteObject(ctx context.Context, header http.Header, to place, uid string) error {
-	options := metav1.NewPreconditionDeleteOptions(uid)
+func (a *attempt) deleteObject(ctx context.Context, to place) error {
+	options := &metav1.DeleteOptions{}
+	if a.UID != "" {
+		options = metav1.NewPreconditionDeleteOptions(a.UID)
+	}
 	options.PropagationPolicy = new(metav1.DeletePropagationBackground)
+	if a.dryRun {
+		options.DryRun = []string{metav1.DryRunAll}
+	}
 	body, err := json.Marshal(options)
 	if err != nil {
 		return fmt.Errorf("encode the delete options: %w", err)
 	}
-	return markConflict(s.ask(ctx, header, http.MethodDelete, to.path(to.name), body))
+	err = a.send(ctx, http.MethodDelete, to.path(to.name), body)
+	if a.UID != "" && apierrors.IsNotFound(err) {
+		// It may have gone with its owner, in the same statement. That leaves nothing to do.
+		if _, exists, getErr := a.server.Store.Get(ctx, to.key, 0); !exists {
+			return getErr
+		}
+	}
+	return markConflict(err)
 }
 
-func (s *Server) updateObject(ctx context.Context, header http.Header, to place, e edit) error {
-	for attempt := 1; ; attempt++ {
-		body, err := s.rebase(ctx, to, e)
+func (a *attempt) updateObject(ctx context.Context, to place) error {
+	method := http.MethodPut
+	rebase := a.rebaseValue
+	if a.Patch.Valid {
+		method = http.MethodPatch
+		rebase = a.rebasePatch
+	}
+	for n := 1; ; n++ {
+		read, current, err := a.versions(ctx, to)
 		if err != nil {
 			return err
 		}
-		err = s.ask(ctx, header, http.MethodPut, to.path(to.name), body)
-		if !apierrors.IsConflict(err) || attempt == putAttempts {
+		edited, err := rebase(ctx, to, read, current)
+		if err != nil {
+			return err
+		}
+		if nestedField(edited, "metadata.resourceVersion") == nil { // one that the statement set is its own precondition
+			edited.SetResourceVersion(fmt.Sprint(current.ModRevision))
+		}
+		body, err := json.Marshal(edited.Object)
+		if err != nil {
+			return fmt.Errorf("encode the object: %w", err)
+		}
+		if err = a.send(ctx, method, to.path(to.name), body); !apierrors.IsConflict(err) || n == putAttempts {
 			return markConflict(err)
 		}
 	}
 }
 
-// rebase returns the current version of the object, with the changes of an edit. It reads stored rows, because the
-// view shows those: the response to a GET may have another API version, or more defaults.
-func (s *Server) rebase(ctx context.Context, to place, e edit) ([]byte, error) {
-	current, exists, err := s.Store.Get(ctx, to.key, 0)
+// versions returns the row that the statement read, and the current one. The views show stored rows, whereas the
+// response to a GET may have another API version, or more defaults.
+func (a *attempt) versions(ctx context.Context, to place) (read, current sqlstore.KV, err error) {
+	current, exists, err := a.server.Store.Get(ctx, to.key, 0)
 	if err != nil {
-		return nil, err
+		return read, current, err
 	}
 	if !exists {
-		return nil, apierrors.NewNotFound(to.resource.GroupResource(), to.name)
+		return read, current, apierrors.NewNotFound(to.resource.GroupResource(), to.name)
 	}
-	read, err := s.Store.GetRow(ctx, e.ID)
-	switch {
-	case sqlstore.CodeOf(err) == sqlstore.CodeNotFound:
-		return nil, conflict("the version that the statement read has been compacted")
-	case err != nil:
-		return nil, err
-	case read.Key != current.Key || read.CreateRevision != current.CreateRevision:
-		return nil, conflict("it was deleted and created again")
-	case encryption.ParseRow(current.Value) != nil:
+	read, err = a.server.Store.GetRow(ctx, a.Base)
+	if sqlstore.CodeOf(err) == sqlstore.CodeNotFound {
+		err = conflict("the version that the statement read has been compacted")
+	} else if err == nil && (read.Key != current.Key || read.CreateRevision != current.CreateRevision) {
+		err = conflict("it was deleted and created again")
+	}
+	return read, current, err
+}
+
+// rebaseValue returns the current version of the object, with the changes of an edit.
+func (a *attempt) rebaseValue(
+	ctx context.Context, to place, read, current sqlstore.KV,
+) (*unstructured.Unstructured, error) {
+	if encryption.ParseRow(current.Value) != nil {
 		return nil, errors.New("this Secret is encrypted, so all_objects hides its fields; use kubectl")
 	}
 	base := decodeObject(read.Value)
-	edited := decodeObject(e.JSON)
-	if err := keepFixedFields(to, base, edited); err != nil {
-		return nil, err
-	}
+	edited := decodeObject([]byte(a.Value.String))
 	now := decodeObject(current.Value)
 	if reflect.DeepEqual(base, edited) && !reflect.DeepEqual(base, now) { // it may have been meant to undo that change
 		return nil, conflict("the statement changes nothing in the earlier version")
+	}
+	restores, err := a.server.Store.HadValue(ctx, to.key, a.Value.String)
+	if err != nil {
+		return nil, err
+	}
+	if !restores {
+		a.check = rejectIgnored(base, edited)
+	}
+	if err := keepFixedFields(to, base, edited, restores); err != nil {
+		return nil, err
 	}
 	merged, conflicts := fielddiff.Merge(base.Object, edited.Object, now.Object)
 	if len(conflicts) > 0 {
 		return nil, conflict("another write also changed " + conflicts[0].String())
 	}
-	edited.Object, _ = merged.(map[string]any)
-	if nestedField(edited, "metadata.resourceVersion") == nil { // one that the statement set is its own precondition
-		edited.SetResourceVersion(fmt.Sprint(current.ModRevision))
+	fields, _ := merged.(map[string]any)
+	return &unstructured.Unstructured{Object: fields}, nil
+}
+
+// rebasePatch returns the patch of a shorthand, unless another write has changed one of its fields.
+func (a *attempt) rebasePatch(
+	_ context.Context, _ place, read, current sqlstore.KV,
+) (*unstructured.Unstructured, error) {
+	patch := decodeObject([]byte(a.Patch.String))
+	base := decodeObject(read.Value)
+	if path := changedField(nil, patch.Object, base.Object, decodeObject(current.Value).Object); path != nil {
+		return nil, conflict("another write also changed " + path.String())
 	}
-	return json.Marshal(edited.Object)
+	edited, err := jsonpatch.MergePatch(read.Value, []byte(a.Patch.String))
+	if err != nil {
+		return nil, fmt.Errorf("apply the patch: %w", err)
+	}
+	a.check = rejectIgnored(base, decodeObject(edited))
+	return patch, nil
+}
+
+// changedField returns the first field of a merge patch that differs between two versions, or nil.
+func changedField(path fielddiff.Path, patch, was, now any) fielddiff.Path {
+	fields, isObject := patch.(map[string]any)
+	if !isObject && !reflect.DeepEqual(was, now) {
+		return path
+	}
+	wasFields, _ := was.(map[string]any)
+	nowFields, _ := now.(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		step := fielddiff.Step{Name: name}
+		if found := changedField(append(path, step), fields[name], wasFields[name], nowFields[name]); found != nil {
+			return found
+		}
+	}
+	return nil
 }
 
 func conflict(detail string) error {
@@ -170,7 +187,7 @@ func conflict(detail string) error {
 		"run the statement again", detail)
 }
 
-// markConflict makes the API's conflicts begin with the same word as those that rebase finds.
+// markConflict makes the API's conflicts begin with the same word as those that are found here.
 func markConflict(err error) error {
 	if apierrors.IsConflict(err) {
 		return fmt.Errorf("conflict: %w", err)

@@ -45,7 +45,8 @@ func fixedFields(to place) []fixedField {
 func hasStatusSubresource(to place) bool { return to.resource.Subresource(to.version, "status") != nil }
 
 // keepFixedFields rejects an edit that changes a fixed field. A manifest may leave them out, and then gets base's.
-func keepFixedFields(to place, base, edited *unstructured.Unstructured) error {
+// So does an earlier version of the object that the edit restores, for the two that change with time.
+func keepFixedFields(to place, base, edited *unstructured.Unstructured, restores bool) error {
 	mayOmit := isManifest(edited)
 	for _, f := range fixedFields(to) {
 		was := nestedField(base, f.path)
@@ -53,7 +54,8 @@ func keepFixedFields(to place, base, edited *unstructured.Unstructured) error {
 		if reflect.DeepEqual(was, now) {
 			continue
 		}
-		if !mayOmit || !isEmpty(now) {
+		outdated := restores && (f.path == "status" || f.path == "metadata.generation")
+		if !outdated && (!mayOmit || !isEmpty(now)) {
 			return fmt.Errorf("%s cannot be changed: %s", f.path, f.reason)
 		}
 		names := strings.Split(f.path, ".")

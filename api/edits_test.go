@@ -98,7 +98,6 @@ func TestEditsThatAreAppliedOrRefused(t *testing.T) {
 			"illegal base64 data at input byte 5; hint: "},
 		{patch + `'{"spec":{"replcas":2}}')`, `strict decoding error: unknown field "spec.replcas"`},
 		{patch + `'{"spec":{"paused":1}}')`, "json: cannot unmarshal number"},
-		{patch + `'[{"verb":"delete"}]')`, "error decoding patch"},
 		{updateWeb(`json_set(json, '$.status.replicas', 2, '$.spec.replicas', 2)`), "status cannot be changed"},
 		{updateWeb(`json_set(` + manifest + `, '$.status.replicas', 2)`), "status cannot be changed"},
 		{updateWeb(`json_remove(json, '$.metadata.uid')`), "metadata.uid cannot be changed"},
@@ -108,11 +107,16 @@ func TestEditsThatAreAppliedOrRefused(t *testing.T) {
 		{`UPDATE all_objects SET json = json_remove(json, '$.spec.finalizers') WHERE kind = 'Namespace'`,
 			"spec.finalizers cannot be changed"},
 		{updateWeb(manifest), "done /registry/deployments/default/web"},
+		{`UPDATE labels SET value = 'other' WHERE resource = 'namespaces'`,
+			"metadata.labels[kubernetes.io/metadata.name] cannot be changed this way"},
+		{`DELETE FROM labels WHERE resource = 'namespaces'`,
+			"metadata.labels[kubernetes.io/metadata.name] cannot be changed this way"},
 
-		{insert + "VALUES (" + manifest + ")", `deployments.apps "web" already exists`},
-		{insert + "VALUES (json_set(" + manifest + ", '$.status.replicas', 2))", "status cannot be set"},
+		{insert + "VALUES (json_set(" + manifest + ", '$.metadata.name', 'new', '$.status.replicas', 2))",
+			"status cannot be set"},
 		{insert + `VALUES ('{"apiVersion":"v1","kind":"Deployment"}')`, `no matches for kind "Deployment" in version "v1"`},
-		{insert + `VALUES ('{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"a/b"}}')`, "invalid namespace"},
+		{`INSERT INTO proposal (verb, key, value)
+			VALUES ('create', 'Pod', '{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"a/b"}}')`, "invalid namespace"},
 		{insert + `VALUES ('{"apiVersion":"v1","kind":"Secret","metadata":{"generateName":"s-"}}')`,
 			"done /registry/secrets/default/s-"},
 		{insert + `VALUES ('{"apiVersion":"v1","kind":"Node","metadata":{"name":"n"},"status":{"phase":"Running"}}')`,
@@ -145,14 +149,18 @@ func TestWritesBetweenAnEditAndItsApplication(t *testing.T) {
 	e.request(http.MethodPatch, web, `{"spec":{"replicas":4}}`)
 	e.expect("also changed spec.replicas", "[4,5,1]")
 
-	e.db.MustExec(scaleWeb(5) + scaleWeb(4)) // the second statement still reads 4
-	e.expect("conflict", "[5,5,1]")
+	e.db.MustExec("UPDATE deployments SET replicas = replicas + 1")
+	e.request(http.MethodPatch, web, `{"spec":{"replicas":5}}`)
+	e.expect("also changed spec.replicas", "[5,5,1]")
 
 	e.db.MustExec(updateWeb("'" + editedManifest + "'"))
 	e.request(http.MethodPatch, web+"/status", `{"status":{"replicas":5}}`)
 	e.expect("done", "[1,null,5]")
 
-	for _, statement := range []string{scaleWeb(2), "DELETE FROM all_objects WHERE name = 'web'"} {
+	for _, statement := range []string{
+		scaleWeb(2), "DELETE FROM all_objects WHERE name = 'web'",
+		"UPDATE deployments SET replicas = 2", "DELETE FROM deployments",
+	} {
 		e.db.MustExec(statement)
 		e.request(http.MethodDelete, web, "")
 		e.request(http.MethodPost, editedDeployments, editedManifest)

@@ -9,5 +9,6 @@ import (
 
 // CarryOut is what a row of the table proposal comes to, for tests that do not wait for the poll.
 func (s *Server) CarryOut(ctx context.Context, key string, value sql.NullString) error {
-	return s.carryOut(ctx, sqlstore.Proposal{Key: key, Value: value})
+	a := attempt{Proposal: sqlstore.Proposal{Key: key, Value: value}, server: s, dryRun: true} // it has no row to finish
+	return a.carryOut(ctx)
 }

@@ -2,43 +2,39 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"database/sql"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest"
 	"kuberow/sqlstore"
 )
 
-// The door for other processes: rows of the table proposal. A second process
-// must not write the cluster's tables, but it may insert a wish:
+// Other processes must not write the cluster's tables, but they may insert rows into the table proposal, directly or
+// through the triggers of a view:
 //
 //	INSERT INTO proposal(key, value) VALUES ('/registry/configmaps/default/x', '{"data":{"a":"b"}}');
 //
-// The server sees it by PRAGMA data_version, makes of it the HTTP request
-// that kubectl replace, create, patch or delete would send, and has it answered by
-// AsAdmin: so defaults, admission, validation and history are those of any other
-// request. The outcome goes into the row. States of a row:
+// Each row becomes the HTTP request that kubectl replace, create, patch or delete would send as an administrator, so
+// its defaults, admission, validation and history are those of any other request. The states of a row are:
 //
-//	pending --answered 2xx--> done
-//	        --answered else-> refused, error says why
-//	        --no answer-----> pending: full disk, locked file; tried again at the next poll
+//	pending --2xx---------> done, in the transaction that writes the object (sqlstore/claim.go)
+//	        --other code--> refused, and error says why
+//	        --no answer---> pending, as with a full disk or a locked file; it is tried again
 //
-// A server that dies between the write and the outcome makes the same wish again when it
-// starts. Putting an object twice changes nothing; deleting it twice is refused as not found. An edit (edits.go) that is
-// repeated is refused as a conflict with itself.
+// proposals_batch.go decides the order, and what a refusal means for the other rows.
 
 // proposalAgent names these requests in request.agent.
 const proposalAgent = "proposal"
@@ -46,123 +42,124 @@ const proposalAgent = "proposal"
 // putAttempts is how often a PUT is tried while other clients write between its read and its write.
 const putAttempts = 5
 
+// proposals is what the server remembers from one batch to the next.
+type proposals struct {
+	mu         sync.Mutex // held while proposals are taken
+	settled    bool       // no earlier attempt is on its way through Raft; unknown at a start and after a timeout
+	statements statements
+}
+
 // TakePendingProposals carries out the proposals that are pending now. After an error, call it again.
 func (s *Server) TakePendingProposals(ctx context.Context) error {
-	err := s.takePending(ctx)
+	err := s.TakeProposals(ctx, func(do func()) { do() })
 	if err != nil && ctx.Err() == nil {
 		s.Logger.Warn("proposals wait", "error", err)
 	}
 	return err
 }
 
-// takePending deals with all pending rows in their order; an error leaves the rest for later.
-func (s *Server) takePending(ctx context.Context) error {
-	const some = 100
+// TakeProposals is TakePendingProposals for a deterministic cluster, which runs each request in a turn.
+func (s *Server) TakeProposals(ctx context.Context, turn func(do func())) error {
+	s.proposals.mu.Lock()
+	defer s.proposals.mu.Unlock()
 	for {
-		pending, err := s.Store.Proposals(ctx, some)
-		if err != nil || len(pending) == 0 {
+		ids, err := s.Store.PendingProposals(ctx)
+		if err != nil {
 			return err
 		}
-		for _, p := range pending {
-			if err := s.TakeProposal(ctx, p); err != nil {
+		if len(ids) == 0 {
+			s.proposals.settled = true
+			return nil
+		}
+		b := batch{server: s, turn: turn, resumed: !s.proposals.settled}
+		if b.resumed {
+			if err := s.settle(ctx); err != nil {
 				return err
 			}
+		}
+		err = b.run(ctx, ids)
+		s.proposals.settled = err == nil || rest.StatusOf(err).Code != http.StatusGatewayTimeout
+		if err != nil {
+			return err
 		}
 	}
 }
 
-// TakeProposal deals with one row; an error leaves it for later.
-func (s *Server) TakeProposal(ctx context.Context, p sqlstore.Proposal) error {
-	var err error
-	if isEdit(p) {
-		p.Key, err = s.applyEdit(ctx, p)
-	} else {
-		err = s.carryOut(ctx, p)
+// settle makes sure that a row which is still pending has not been applied, and will not be by an earlier attempt.
+func (s *Server) settle(ctx context.Context) error {
+	fence, err := s.Store.Fence(ctx)
+	if err == nil && fence != nil {
+		request := sqlstore.Request{At: s.Clock().UnixNano(), User: "system:apiserver", Agent: "kuberow", Verb: "update"}
+		_, err = s.Proposer.Propose(ctx, &sqlstore.Command{Request: request, Txn: fence})
 	}
-	outcome, reason := sqlstore.ProposalDone, ""
-	if later(err) {
+	if err != nil {
 		return err
-	} else if err != nil {
-		outcome, reason = sqlstore.ProposalRefused, reasonOf(err)
 	}
-	if err := s.Store.FinishProposal(ctx, p.ID, p.Key, outcome, reason); err != nil {
-		return fmt.Errorf("finish proposal %d: %w", p.ID, err)
-	}
-	return nil
+	return s.Store.FinishUnrecorded(ctx)
 }
 
 // later says whether a request failed for a reason that passes by itself.
 func later(err error) bool {
-	return apierrors.IsServiceUnavailable(err) || apierrors.IsTimeout(err) || apierrors.IsTooManyRequests(err) || errors.Is(err, context.Canceled)
+	if err == nil {
+		return false
+	}
+	status := rest.StatusOf(err)
+	return status.Reason == metav1.StatusReasonServerTimeout || slices.Contains([]int32{
+		http.StatusServiceUnavailable, http.StatusGatewayTimeout, http.StatusTooManyRequests,
+	}, status.Code)
 }
 
-// CompactKey is no object's: its value is the revision that the history shall begin at, NULL for the newest. In etcd it is the key
+// CompactKey is no object's: its value is the revision that the history shall begin at. In etcd it is the key
 // by which API servers agree on the same.
 const CompactKey = "compact_rev_key"
 
-// compact gives up the history before a revision.
-func (s *Server) compact(ctx context.Context, to sql.NullString) error {
-	revision := s.Store.Revision()
-	if to.Valid {
-		var err error
-		if revision, err = strconv.ParseInt(to.String, 10, 64); err != nil {
-			return fmt.Errorf("%s requires a revision, got %q", CompactKey, to.String)
-		}
+// target returns the place of a proposal's object. It has no key if the name is to be generated.
+func (s *Server) target(p sqlstore.Proposal) (place, error) {
+	object := decodeObject([]byte(p.Value.String))
+	kind := object.GroupVersionKind()
+	if p.Verb != "create" {
+		return s.place(p.Key, kind.GroupVersion())
 	}
-	_, err := s.Proposer.Propose(ctx, &sqlstore.Command{
-		Request: sqlstore.Request{At: s.Clock().UnixNano(), User: "system:admin", Agent: proposalAgent, Verb: "compact"},
-		Compact: &sqlstore.Compact{Revision: revision},
-	})
-	return err
+	resource := s.Registry.ForKind(kind.GroupKind())
+	if resource == nil || resource.Prefix == "" || resource.Version(kind.Version) == nil {
+		return place{}, fmt.Errorf("no matches for kind %q in version %q", object.GetKind(), object.GetAPIVersion())
+	}
+	to := place{resource: resource, version: kind.Version, name: object.GetName()}
+	if resource.Namespaced {
+		to.namespace = cmp.Or(object.GetNamespace(), metav1.NamespaceDefault)
+	}
+	if problems := content.IsPathSegmentName(to.namespace); len(problems) > 0 {
+		return place{}, fmt.Errorf("invalid namespace %q: %s", to.namespace, problems[0])
+	}
+	if to.name != "" {
+		to.key = resource.Key(to.namespace, to.name)
+	}
+	return to, nil
 }
 
-// carryOut makes one wish a request and has it answered.
-func (s *Server) carryOut(ctx context.Context, p sqlstore.Proposal) error {
-	if p.Key == CompactKey {
-		return s.compact(ctx, p.Value)
-	}
-	body := map[string]json.RawMessage{}
-	var gv schema.GroupVersion
-	if p.Value.Valid {
-		if err := json.Unmarshal([]byte(p.Value.String), &body); err != nil {
-			return fmt.Errorf("value is not a JSON object: %w", err)
-		}
-		var apiVersion string
-		_ = json.Unmarshal(body["apiVersion"], &apiVersion) // what it is if not a text, the request will say
-		gv, _ = schema.ParseGroupVersion(apiVersion)
-	}
-	to, err := s.place(p.Key, gv)
-	if err != nil {
-		return err
-	}
-	header := s.statements.headerFor(p, s.Store.Revision())
-	if p.Patch.Valid {
-		return s.ask(ctx, header, http.MethodPatch, to.path(to.name), []byte(p.Patch.String))
-	}
-	if !p.Value.Valid {
-		return s.ask(ctx, header, http.MethodDelete, to.path(to.name), nil)
-	}
-	for n := 1; ; n++ { // the row names no version, so the last writer wins
-		if err = s.putProposed(ctx, header, to, body); !apierrors.IsConflict(err) || n == putAttempts {
-			return err
-		}
-	}
-}
+// definitionPrefix begins the keys of CRDs.
+const definitionPrefix = "/registry/apiextensions.k8s.io/customresourcedefinitions/"
 
-// putProposed creates or replaces the object.
-func (s *Server) putProposed(ctx context.Context, header http.Header, to place, body map[string]json.RawMessage) error {
-	now, exists, err := s.Store.Get(ctx, to.key, 0)
-	if err != nil {
-		return err
+// awaitDefinitions gives a controller time to accept new CRDs, and reports whether it has decided about all.
+func (s *Server) awaitDefinitions(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	const query = `SELECT current_revision, EXISTS (SELECT 1 FROM live JOIN kv USING (id)
+		WHERE live.key GLOB '` + definitionPrefix + `*' AND json_valid(value)
+		AND value ->> '$.status.conditions[0]' IS NULL) FROM store`
+	for {
+		var revision int64
+		var undecided bool
+		if s.Store.Reader().QueryRowContext(ctx, query).Scan(&revision, &undecided) != nil {
+			return false
+		}
+		if !undecided {
+			return s.Store.Wait(ctx, revision-1) == nil // the registry follows the commit
+		}
+		if s.Store.Wait(ctx, revision) != nil {
+			return false
+		}
 	}
-	value, err := to.complete(body, now.ModRevision)
-	if err != nil {
-		return err
-	}
-	if exists {
-		return s.ask(ctx, header, http.MethodPut, to.path(to.name), value)
-	}
-	return s.ask(ctx, header, http.MethodPost, to.path(""), value)
 }
 
 // place is what a key means.
@@ -250,40 +247,6 @@ func (p place) complete(body map[string]json.RawMessage, revision int64) ([]byte
 		}
 	}
 	return json.Marshal(whole)
-}
-
-// ask sends a request through the whole chain, as the administrator, and gives the Status of a refusal.
-func (s *Server) ask(ctx context.Context, header http.Header, method, path string, body []byte) error {
-	_, err := s.send(ctx, header, method, path, body)
-	return err
-}
-
-// send is ask that also returns the body of the response.
-func (s *Server) send(ctx context.Context, header http.Header, method, path string, body []byte) ([]byte, error) {
-	target := url.URL{Path: path}
-	if body != nil && method != http.MethodDelete {
-		target.RawQuery = "fieldValidation=Strict" // a row has no place for a warning
-	}
-	req, err := http.NewRequestWithContext(ctx, method, target.String(), bytes.NewReader(body))
-	if err != nil {
-		return nil, fmt.Errorf("build request: %w", err)
-	}
-	contentType := "application/json"
-	if method == http.MethodPatch {
-		contentType = string(types.MergePatchType)
-	}
-	req.Header = header.Clone()
-	req.Header.Set("Content-Type", contentType)
-	a := &recording{header: http.Header{}}
-	s.AsAdmin().ServeHTTP(a, req)
-	if slices.Contains([]int{http.StatusOK, http.StatusCreated, http.StatusAccepted}, a.code) {
-		return a.body.Bytes(), nil
-	}
-	var status metav1.Status
-	if err := json.Unmarshal(a.body.Bytes(), &status); err != nil {
-		return nil, fmt.Errorf("%s %s returned %d: %s", method, path, a.code, a.body.String())
-	}
-	return nil, apierrors.FromObject(&status)
 }
 
 // recording is an http.ResponseWriter that keeps the answer.

@@ -106,7 +106,7 @@ type Server struct {
 	metrics  *metrics
 	gate     *gate
 
-	statements statements
+	proposals proposals
 
 	ready    atomic.Bool
 	stopping context.Context

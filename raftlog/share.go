@@ -169,6 +169,9 @@ func (n *Node) offer(p *proposal) {
 	if err == nil {
 		err = n.heldUp // Raft need not hear of what nobody could apply here
 	}
+	if err == nil && p.cmd.Proposal != 0 { // it was made for a single member, and another has joined since
+		err = noLeader(nil)
+	}
 	if err != nil {
 		p.done <- outcome{err: err}
 		return

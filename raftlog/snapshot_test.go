@@ -40,7 +40,7 @@ func TestAMemberThatIsFarBehindGetsTheFile(t *testing.T) {
 	late := behind(t, ms)
 	s := ms.stores[late]
 	must(t, s.Write(t.Context(), func(db sqlstore.Execer) error {
-		_, err := db.ExecContext(t.Context(), `INSERT INTO clock_pin VALUES (7); INSERT INTO proposal (key) VALUES ('mine')`)
+		_, err := db.ExecContext(t.Context(), `INSERT INTO clock_pin VALUES (7); INSERT INTO proposal (key, value) VALUES ('mine', '{}')`)
 		return err
 	}))
 	followed := map[string]int64{}

@@ -180,7 +180,7 @@ func (t *turns) hear() {
 	if err == nil && version == t.heard {
 		return
 	}
-	if err = errors.Join(err, t.switchControllers(), t.takeProposals(), t.moveClock()); err == nil {
+	if err = errors.Join(err, t.switchControllers(), t.api.server.TakeProposals(t.ctx, t.act), t.moveClock()); err == nil {
 		t.heard = version
 	} else if t.ctx.Err() == nil {
 		t.log.Warn("failed to apply requests from other processes; retrying", "error", err)
@@ -193,18 +193,6 @@ func (t *turns) switchControllers() error {
 	err := t.switches.readSwitches(t.ctx)
 	t.pass(0)
 	return err
-}
-
-func (t *turns) takeProposals() error {
-	for {
-		pending, err := t.store.Proposals(t.ctx, 1)
-		if err != nil || len(pending) == 0 {
-			return err
-		}
-		if t.act(func() { err = t.api.server.TakeProposal(t.ctx, pending[0]) }); err != nil {
-			return err
-		}
-	}
 }
 
 // moveClock makes the moves of the table clock_step, a minute at a time: who asked may give up waiting.

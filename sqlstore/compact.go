@@ -25,7 +25,7 @@ func (tx *Tx) applyCompact(c *Compact, res *Result) {
 		}
 		tx.st.compact = max(tx.st.compact, c.Revision)
 		tx.fail("write where history begins", tx.setHistory(history))
-		tx.fail("erase the Secrets of proposals", tx.s.writer.exec(eraseSecrets)) // earlier releases kept them
+		tx.fail("compact proposals", tx.s.writer.exec(compactProposals))
 		res.Succeeded = true
 	}
 }

@@ -106,7 +106,7 @@ func TestCorruptionFoundByAReadStopsTheStore(t *testing.T) {
 	must(t, os.WriteFile(d.Path(), data, 0o600))
 	s, err := openAt(t, d.Path())
 	must(t, err)
-	_, err = s.Proposals(t.Context(), 1)
+	_, _, err = s.Proposal(t.Context(), 1)
 	wantCode(t, err, sqlstore.CodeCorrupt)
 	wantCode(t, s.CheckPlace(), sqlstore.CodeClosed)
 }

@@ -5,14 +5,18 @@ import "database/sql"
 // Besides kv, two local tables have copies of a Secret: proposal, in plain text, and raft_log. Compaction must reach
 // both. The writer runs with secure_delete, so that a snapshot does not have the values in its free pages either.
 
-// eraseSecrets overwrites what finished proposals for Secrets asked to write. NULL would read as a deletion, which
-// has nothing to erase. The kind identifies a Secret whose key is mistyped, or was never filled in.
-const eraseSecrets = `
-	UPDATE proposal SET value = iif(value IS NULL, NULL, '"erased"'), patch = iif(patch IS NULL, NULL, '"erased"')
-	WHERE status <> 'pending' AND coalesce(value, patch) <> '"erased"'
-		AND coalesce(patch, '') NOT GLOB '[[]{"verb":"delete",*'
-		AND (key GLOB '/registry/secrets/*' OR iif(json_valid(coalesce(value, patch)), 'Secret' IN (
-			json_extract(coalesce(value, patch), '$.kind'), json_extract(patch, '$[0].json.kind')), false))`
+// erased replaces what a proposal asked to write.
+const erased = `value = iif(value IS NULL, NULL, '"erased"'), patch = iif(patch IS NULL, NULL, '"erased"')`
+
+// eraseSecret is for one finished proposal. The kind identifies a Secret whose key is mistyped, or was never filled in.
+const eraseSecret = `UPDATE proposal SET ` + erased + ` WHERE id = ? AND (key GLOB '/registry/secrets/*'
+	OR iif(json_valid(coalesce(value, patch)), coalesce(value, patch) ->> '$.kind' = 'Secret', false))`
+
+// compactProposals bounds what finished proposals occupy.
+const compactProposals = `
+	DELETE FROM proposal WHERE status <> 'pending'
+		AND id <= (SELECT id FROM proposal WHERE status <> 'pending' ORDER BY id DESC LIMIT 1 OFFSET 1000);
+	UPDATE proposal SET ` + erased + ` WHERE status <> 'pending' AND coalesce(value, patch) <> '"erased"';`
 
 // CompactedIndex returns the newest Raft entry that only wrote history which compaction has given up, or 0.
 func (tx *Tx) CompactedIndex() (uint64, error) {

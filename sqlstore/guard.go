@@ -17,7 +17,7 @@ import (
 // SQLite looks the function up when it prepares a statement. It never calls it, as the CASE says, so
 // the server's writes pay next to nothing.
 
-// guarded are the tables that change by Tx alone. Not here: proposal, proposal_statement, clock_step, controller, clock_pin, raft_lab and fault_rule, which are for others to write.
+// guarded are the tables that change by Tx alone. Not here: proposal, clock_step, controller, clock_pin, raft_lab and fault_rule, which are for others to write.
 var guarded = []string{"kv", "live", "label", "field", "owner", "resource", "lease", "request", "store", "raft_log", "raft_state", "raft_member", "raft_overwritten",
 	"raft_progress", "sweep", "client_compaction", "volume_file", "container_log", "setting", "api_request"}
 

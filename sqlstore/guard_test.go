@@ -15,7 +15,7 @@ func TestOnlyTheServerWrites(t *testing.T) {
 	d := open(t)
 	d.do(txn(put("a", "1")))
 	var tables []string
-	must(t, d.Reader().Select(&tables, `SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT IN ('proposal', 'proposal_statement', 'clock_step', 'controller', 'clock_pin', 'raft_lab', 'fault_rule') ORDER BY name`))
+	must(t, d.Reader().Select(&tables, `SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT IN ('proposal', 'sqlite_sequence', 'clock_step', 'controller', 'clock_pin', 'raft_lab', 'fault_rule') ORDER BY name`))
 	if len(tables) != 20 {
 		t.Errorf("%d tables: %q", len(tables), tables)
 	}
@@ -32,7 +32,7 @@ func TestOnlyTheServerWrites(t *testing.T) {
 			}
 		}
 	}
-	if out, err := exec.Command(sqlite3, "-bail", d.Path(), "INSERT INTO proposal (key) VALUES ('/registry/a')").CombinedOutput(); err != nil {
+	if out, err := exec.Command(sqlite3, "-bail", d.Path(), "INSERT INTO proposal (key, value) VALUES ('/registry/a', '{}')").CombinedOutput(); err != nil {
 		t.Errorf("insert into proposal: %v, %s", err, out)
 	}
 }

@@ -82,7 +82,7 @@ func (s *Store) replace(ctx context.Context, also func(tx *Tx) error) error {
 	for _, table := range travelling {
 		script.WriteString(copyRows("snapshot", table, `true`))
 	}
-	script.WriteString(eraseSecrets) // as the compactions that the snapshot skips would have
+	script.WriteString(compactProposals) // as the compactions that the snapshot skips would have
 	if _, err := s.writer.c.ExecContext(ctx, script.String()); err != nil {
 		return err
 	}
@@ -99,6 +99,7 @@ func (s *Store) replace(ctx context.Context, also func(tx *Tx) error) error {
 	if tx.replaced.resources, err = loadResources(s.writer); err != nil {
 		return err
 	}
+	tx.finishMarked() // the snapshot may have a write whose entry this member never applied
 	if err := also(tx); err != nil {
 		return err
 	}

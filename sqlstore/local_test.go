@@ -19,22 +19,23 @@ func TestAnotherProcessProposesThroughItsTable(t *testing.T) {
 	if version() != before {
 		t.Error("the store's own commit changed the data version")
 	}
-	foreign(t, d.Path(), `INSERT INTO proposal (key, value) VALUES ('/registry/configmaps/default/c', '{}')`, `INSERT INTO proposal (key) VALUES ('k')`)
+	foreign(t, d.Path(), `INSERT INTO proposal (key, value) VALUES ('/registry/configmaps/default/c', '{}')`, `INSERT INTO proposal (key, patch) VALUES ('k', '{}')`)
 	if version() == before {
 		t.Error("another process's commit did not change the data version")
 	}
-	ps, err := d.Proposals(t.Context(), 10)
+	ids, err := d.PendingProposals(t.Context())
 	must(t, err)
-	if len(ps) != 2 || ps[0].Value.String != "{}" || ps[1].Value.Valid {
-		t.Fatalf("proposals %+v", ps)
+	p, pending, err := d.Proposal(t.Context(), 1)
+	must(t, err)
+	if len(ids) != 2 || !pending || p.Value.String != "{}" || p.Patch.Valid {
+		t.Fatalf("proposals %v, of which the first is %+v", ids, p)
 	}
-	must(t, d.FinishProposal(t.Context(), ps[0].ID, "", sqlstore.ProposalDone, ""))
-	must(t, d.FinishProposal(t.Context(), ps[1].ID, "", sqlstore.ProposalRefused, "no such kind"))
+	must(t, d.FinishProposals(t.Context(), sqlstore.Outcome{ID: 1}, sqlstore.Outcome{ID: 2, Refusal: "no such kind"}))
 	if got := d.rows(`SELECT status || ' ' || coalesce(error, '-') FROM proposal ORDER BY id`); got[0] != "done -" || got[1] != "refused no such kind" {
 		t.Errorf("outcomes %v", got)
 	}
-	if ps, err = d.Proposals(t.Context(), 10); err != nil || len(ps) != 0 {
-		t.Errorf("still pending: %v, %v", ps, err)
+	if ids, err = d.PendingProposals(t.Context()); err != nil || len(ids) != 0 {
+		t.Errorf("still pending: %v, %v", ids, err)
 	}
 }
 

@@ -1,5 +1,7 @@
 package sqlstore
 
+import "strings"
+
 // migrations returns the scripts that a file of the given version needs, one per later version.
 // See upgrade.go for how they are run.
 func migrations(from int64) []string {
@@ -13,9 +15,10 @@ func migrations(from int64) []string {
 			definition("clock_step") + definition("controller"),
 		definition("raft_overwritten") + definition("raft_progress") + definition("raft_lab") +
 			definition("client_compaction") + toVersion3,
-		definition("volume_file") + definition("container_log") + definition("setting") + toVersion4 +
-			rebuild("sweep", `INSERT INTO sweep (one, revision) SELECT one, revision FROM temp.old;`),
+		definition("volume_file") + definition("container_log") + definition("setting") + toVersion4,
 		definition("api_request") + definition("fault_rule") + addInferred,
+		rebuild("sweep", `INSERT INTO sweep (one, revision) SELECT one, revision FROM temp.old;`) +
+			rebuild("proposal", toVersion6),
 	}[from-1:]
 }
 
@@ -93,3 +96,25 @@ const toVersion3 = `
 
 // An existing cluster's simulated pods stay Ready, as they did when it was created.
 const toVersion4 = `INSERT INTO setting (name, value) VALUES ('pod-simulation', 'ready');`
+
+// takeStatements moves the table proposal_statement, which some files of version 5 have, to temp.statement.
+func takeStatements(table schemaObject) string {
+	const create = `CREATE TEMP TABLE statement (id INTEGER PRIMARY KEY, command, run);`
+	if !strings.Contains(insignificant.Replace(withoutComments(table.SQL)), "commandTEXTNOTNULL,runTEXTNOTNULL") {
+		return create
+	}
+	return create + `INSERT INTO temp.statement SELECT id, command, run FROM proposal_statement;
+		DROP TABLE proposal_statement;`
+}
+
+// Pending proposals keep their meaning. In version 5, NULL meant a deletion, and a write to all_objects had the patch
+// [{"verb": …, "uid": …, "id": …, "json": …}].
+const toVersion6 = `
+	INSERT INTO proposal (id, key, value, patch, status, error, command, run)
+	SELECT id, key, value, patch, status, error, statement.command, statement.run
+	FROM temp.old LEFT JOIN temp.statement USING (id);
+	DROP TABLE temp.statement;
+	UPDATE proposal SET verb = 'delete' WHERE coalesce(value, patch) IS NULL AND key <> 'compact_rev_key';
+	UPDATE proposal SET verb = patch ->> '$[0].verb', uid = patch ->> '$[0].uid', base = patch ->> '$[0].id',
+		value = patch -> '$[0].json', patch = NULL
+	WHERE status = 'pending' AND command GLOB '* all_objects' AND json_valid(patch);`

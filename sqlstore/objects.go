@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -46,7 +47,7 @@ func withoutComments(sql string) string {
 
 func quote(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
-// ownObjects lists the tables and indexes of schema.sql, in its order, followed by the guard triggers.
+// ownObjects lists the tables and indexes of schema.sql, in its order, followed by the triggers.
 var ownObjects = sync.OnceValue(func() (all []schemaObject) {
 	head := regexp.MustCompile(`^CREATE (?:UNIQUE )?(TABLE|INDEX) (\w+)(?: ON (\w+))?`)
 	for sql := range strings.SplitSeq(withoutComments(Schema), ";") {
@@ -59,7 +60,7 @@ var ownObjects = sync.OnceValue(func() (all []schemaObject) {
 			all = append(all, o)
 		}
 	}
-	return append(append(all, guards()...), statementTrigger)
+	return slices.Concat(all, guards(), proposalTriggers())
 })
 
 // definitions returns a script that creates those of ownObjects that match.

@@ -19,9 +19,7 @@ func CheckSchema(ctx context.Context, db sqlx.QueryerContext) ([]Problem, error)
 	changes, err := schemaChanges(ctx, db)
 	var problems []Problem
 	for _, c := range changes {
-		if !c.expected {
-			problems = append(problems, Problem{SchemaInvariant, c.detail})
-		}
+		problems = append(problems, Problem{SchemaInvariant, c.detail})
 	}
 	return problems, wrap("check the schema", err)
 }
@@ -32,14 +30,12 @@ type schemaChange struct {
 	fix     string // a script that undoes it
 	emptied string // the table that fix recreates, if any
 	fatal   bool
-
-	expected bool // an earlier release wrote the file that way, so this is not reported
 }
 
 // recreatable maps each table that is derived or local to the statement that initializes it, if it needs one.
 var recreatable = map[string]string{
 	"live": "", "label": "", "field": "", "owner": "",
-	"proposal": "", "proposal_statement": "", "clock_step": "", "clock_pin": "", "controller": "",
+	"proposal": "", "clock_step": "", "clock_pin": "", "controller": "",
 	"raft_lab": "", "raft_progress": "", "raft_overwritten": "", "api_request": "", "fault_rule": "",
 	"sweep":             `INSERT INTO sweep (one, revision) VALUES (1, 0)`,
 	"client_compaction": `INSERT INTO client_compaction (one, revision) VALUES (1, 0)`,
@@ -55,10 +51,9 @@ func schemaChanges(ctx context.Context, db sqlx.QueryerContext) (changes []schem
 		if exists && got.definedAs(want.SQL) {
 			continue
 		}
-		c := schemaChange{detail: want.String() + " is missing", expected: !exists && want.isOptional()}
+		c := schemaChange{detail: want.String() + " is missing"}
 		if exists {
 			c.detail = want.String() + " was changed"
-			c.expected = got.definedAs(formerStatementTrigger)
 		}
 		switch {
 		case exists && got.Type != want.Type:

@@ -19,13 +19,13 @@ func TestRollbackKeepsAnotherConnectionsCommit(t *testing.T) {
 	for round := 1; round <= 8; round++ {
 		tx, err := d.Begin(t.Context())
 		must(t, err)
-		err = tx.Exec(`INSERT INTO proposal (key) VALUES (?)`, strings.Repeat("x", (15+5*round)*4096))
+		err = tx.Exec(`INSERT INTO proposal (key, value) VALUES (?, '{}')`, strings.Repeat("x", (15+5*round)*4096))
 		tx.Rollback()
 		must(t, err)
-		_, err = other.Exec(`INSERT INTO proposal (key) VALUES ('committed')`)
+		_, err = other.Exec(`INSERT INTO proposal (key, value) VALUES ('committed', '{}')`)
 		must(t, err)
 		d.do(txn(put("a", "1")))
-		proposals, err := d.Proposals(t.Context(), 100)
+		proposals, err := d.PendingProposals(t.Context())
 		must(t, err)
 		if len(proposals) != round {
 			t.Fatalf("got %d proposals, want %d", len(proposals), round)

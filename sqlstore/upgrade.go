@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -44,9 +45,7 @@ func (s *Store) upgrade(ctx context.Context, version int64, o Options) (err erro
 		return err
 	}
 	for _, c := range changes {
-		if !c.expected {
-			s.log.Warn("another program changed the database schema", "change", c.detail, "repaired", c.fix != "")
-		}
+		s.log.Warn("another program changed the database schema", "change", c.detail, "repaired", c.fix != "")
 	}
 	return nil
 }
@@ -90,7 +89,7 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 	var before, after []string
 	for _, o := range all {
 		own := slices.ContainsFunc(ownObjects(), func(own schemaObject) bool { return own.id() == o.id() })
-		formerlyOwn := from == 1 && o.Name == "kv_lease"
+		formerlyOwn := from == 1 && o.Name == "kv_lease" || o.id() == "trigger proposal_statement_insert"
 		switch {
 		case conflicts(o, from):
 			if !disposable {
@@ -111,12 +110,15 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 			return err
 		}
 	}
-	if _, exists := have["sweep"]; !exists { // the step to version 4 reads it
-		before = append(before, definition("sweep")+recreatable["sweep"])
+	for _, table := range []string{"sweep", "proposal"} { // the steps read them
+		if _, exists := have[table]; !exists {
+			before = append(before, definition(table)+recreatable[table])
+		}
 	}
+	before = append(before, takeStatements(have["proposal_statement"]))
 	script := slices.Concat(before, migrations(from))
 	script = append(script, `UPDATE store SET schema_version = `+itoa(SchemaVersion))
-	for _, guard := range guards() {
+	for _, guard := range slices.Concat(guards(), proposalTriggers()) {
 		// repair recreates a table that another program dropped, and its guards.
 		if _, exists := have[guard.Table]; exists || introduced[guard.Table] > from {
 			script = append(script, guard.drop()+guard.SQL)
@@ -136,34 +138,36 @@ var introduced = map[string]int64{
 	"client_compaction": 3, "raft_lab": 3, "raft_overwritten": 3, "raft_progress": 3, "kv_ended": 3,
 	"volume_file": 4, "container_log": 4, "setting": 4,
 	"api_request": 5, "fault_rule": 5,
+	"proposal_pending": 6, "trigger proposal_check": 6, "trigger proposal_run": 6,
 }
 
 // conflicts reports whether an object in a file of the given version is the user's, and has a name that kuberow
 // uses in a later version.
 func conflicts(o schemaObject, version int64) bool {
-	if o.Type == "trigger" {
-		return slices.ContainsFunc(guards(), func(guard schemaObject) bool { return guard.id() == o.id() }) &&
-			!strings.Contains(o.SQL, guardFunction)
+	if slices.ContainsFunc(guards(), func(guard schemaObject) bool { return guard.id() == o.id() }) {
+		return !strings.Contains(o.SQL, guardFunction)
 	}
 	return introduced[o.id()] > version
 }
 
 // rejectAddedColumns protects the user's columns in the tables that the migration replaces.
 func rejectAddedColumns(ctx context.Context, tx *sqlx.Tx, from int64) error {
-	var replaced []string
-	if from < 4 {
-		replaced = append(replaced, "sweep")
+	replaced := map[string][]string{ // with their columns
+		"sweep":    {"one", "revision", "kv_revision", "request_revision", "request_cursor"},
+		"proposal": {"id", "key", "value", "patch", "status", "error"},
 	}
 	if from == 1 {
-		replaced = append(replaced, "request", "raft_state", "live", "proposal", "store")
+		for _, table := range []string{"request", "raft_state", "live", "store"} {
+			replaced[table] = columnsOf(table)
+		}
 	}
-	for _, table := range replaced {
+	for _, table := range slices.Sorted(maps.Keys(replaced)) {
 		var columns []string
 		if err := tx.SelectContext(ctx, &columns, `SELECT name FROM pragma_table_xinfo(?)`, table); err != nil {
 			return err
 		}
 		for _, column := range columns {
-			if !strings.Contains(definition(table), "\n  "+column+" ") {
+			if !slices.Contains(replaced[table], column) {
 				return newError(CodeExists, "the upgrade cannot keep your column %s.%s; move it to a table of "+
 					"your own and try again. The database was not changed", table, column)
 			}

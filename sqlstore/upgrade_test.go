@@ -21,6 +21,7 @@ import (
 // fixture unpacks the database that an earlier build wrote, and runs statements on it.
 // Version 2 is the version 1 file, upgraded by the store and views of commit 6289cfb. Version 3 and snapshot3 were
 // written by the f4636c9 binary, with one Deployment and a deleted ConfigMap. Version 4 is version 3, upgraded.
+// Version 5 is version 4 after a start of the dc085d83 binary.
 // The current version is the previous one, upgraded now.
 func fixture(t *testing.T, version int, statements ...string) string {
 	t.Helper()
@@ -103,7 +104,7 @@ func TestReleasedSchemasKeepDataAndUserObjects(t *testing.T) {
 
 			var log bytes.Buffer
 			storetest.OpenWith(t, sqlstore.Options{Path: path, Logger: warningsTo(&log)})
-			before[`SELECT kv_revision = revision AND request_revision = revision AND NOT request_cursor FROM sweep`] = "1"
+			before[`SELECT group_concat(name) FROM pragma_table_xinfo('sweep')`] = "one,revision"
 			for query, want := range before {
 				if got := queryText(t, path, query); got != want {
 					t.Errorf("%s: got %.300s, want %.300s", query, got, want)

@@ -67,22 +67,17 @@ func TestConflictClausesChangeNothing(t *testing.T) {
 	for _, table := range append(slices.Clone(All()), Custom(backups("example.com"))) {
 		s.putTwoObjects(t, table)
 	}
-	// A withdrawn proposal leaves its row in proposal_statement, and the next proposal gets its ID.
-	const withdrawn = `INSERT INTO proposal_statement VALUES (1, 'withdrawn', 'withdrawn')`
 	compared := 0
 	for _, trigger := range s.triggerTexts(t) {
 		for _, statement := range s.statementsFiring(t, trigger) {
-			want := s.outcomeOf(t, "", fmt.Sprintf(statement, ""))
+			want := s.outcomeOf(t, fmt.Sprintf(statement, ""))
 			if !strings.Contains(want, "2 proposals of 1 statement") && !expectedError.MatchString(want) {
 				t.Errorf("%s: %s", statement, want)
 			}
 			for _, variant := range withEachClause(statement) {
 				compared++
-				if got := s.outcomeOf(t, "", variant); got != want {
+				if got := s.outcomeOf(t, variant); got != want {
 					t.Errorf("%s:\n got %s\nwant %s", variant, got, want)
-				}
-				if got := s.outcomeOf(t, withdrawn, variant); got != want {
-					t.Errorf("%s, after a withdrawn proposal:\n got %s\nwant %s", variant, got, want)
 				}
 			}
 		}
@@ -92,7 +87,7 @@ func TestConflictClausesChangeNothing(t *testing.T) {
 	}
 }
 
-var expectedError = regexp.MustCompile(`^0 proposals.*(cannot insert into this view|number of replicas|BLOB|can be written)`)
+var expectedError = regexp.MustCompile(`^0 proposals.*(cannot insert into this view|number of replicas|cannot be NULL|can be written)`)
 
 // putTwoObjects adds the objects a and b, which have a label if they are pods.
 func (s *store) putTwoObjects(t *testing.T, table Table) {
@@ -129,7 +124,7 @@ func (s *store) statementsFiring(t *testing.T, trigger string) (statements []str
 	target := match[3]
 	switch {
 	case event == "INSERT" && target == "proposal":
-		return []string{`INSERT %s INTO proposal (key) VALUES ('a'), ('b')`}
+		return []string{`INSERT %s INTO proposal (key, value) VALUES ('a', '{}'), ('b', '{}')`}
 	case event == "INSERT" && target == `"all_objects"`:
 		return []string{`INSERT %s INTO all_objects (json) VALUES (` + validObject + `), (` + validObject + `)`}
 	case event == "UPDATE" && target == `"all_objects"`: // both of its triggers
@@ -161,9 +156,9 @@ func (s *store) statementsFiring(t *testing.T, trigger string) (statements []str
 	return statements
 }
 
-const validObject = `'{"apiVersion":"v1","kind":"Pod"}'`
+const validObject = `'{"apiVersion":"v1","kind":"Node"}'`
 
-var invalidValues = map[string]string{"replicas": `'many'`, "ready": `'many'`, "desired": `'many'`, "value": `x'ff'`}
+var invalidValues = map[string]string{"replicas": `'many'`, "ready": `'many'`, "desired": `'many'`, "value": `NULL`}
 
 func withEachClause(statement string) []string {
 	variants := []string{fmt.Sprintf(statement, "")}
@@ -177,15 +172,15 @@ func withEachClause(statement string) []string {
 }
 
 // outcomeOf describes what the server would find after a statement, and then undoes the statement.
-func (s *store) outcomeOf(t *testing.T, setup, statement string) string {
+func (s *store) outcomeOf(t *testing.T, statement string) string {
 	t.Helper()
-	s.MustExec("BEGIN;" + setup)
+	s.MustExec("BEGIN")
 	_, failure := s.Exec(statement)
 	var proposals string
 	err := s.Get(&proposals, `
 		SELECT count(*) || ' proposals of ' || count(DISTINCT run) || ' statement: ' ||
 			json_group_array(json_array(key, value, patch, command))
-		FROM proposal LEFT JOIN proposal_statement USING (id)`)
+		FROM proposal`)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@ func TestEverythingIsDescribed(t *testing.T) {
 		texts[key] = d.Text
 	}
 	var all []described
-	err := s.Select(&all, `WITH t AS (SELECT name FROM sqlite_schema WHERE type IN ('table', 'view'))
+	err := s.Select(&all, `WITH t AS (SELECT name FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*')
 		SELECT name AS "table", '' AS "column" FROM t
 		UNION ALL SELECT t.name, c.name FROM t, pragma_table_xinfo(t.name) AS c`)
 	if err != nil {

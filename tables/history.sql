@@ -31,4 +31,6 @@ SELECT
   kv.id, -- kv.id of the change, to join with kv or a NAME_row view
   r.cause_inferred, -- 1 if the cause is a guess, as it is for outside controllers
   {{reason r}} AS cause_reason -- what prompted it: schedule, deadline, metrics, probe, retry, container exited or NULL
-FROM kv LEFT JOIN request AS r ON r.id = kv.request_id;
+FROM kv LEFT JOIN request AS r ON r.id = kv.request_id
+-- With several members, an SQL write also replaces a marker, which is no object.
+WHERE kv.key NOT GLOB '/kuberow/proposals/*';

@@ -42,6 +42,8 @@ FROM json_each('[
     "what the components reported"],
   ["all_objects", "SELECT kind, count(*) FROM all_objects GROUP BY kind",
     "every current object, with its JSON"],
+  ["proposal", "SELECT id, key, status, revision, error FROM proposal ORDER BY id DESC LIMIT 10",
+    "whether each of your SQL writes was done or refused"],
   ["pod_containers", "SELECT image, count(*) FROM pod_containers GROUP BY image",
     "the containers of each pod"],
   ["workload_containers", "SELECT namespace, image, memory_request_bytes FROM workload_containers",

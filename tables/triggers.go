@@ -13,7 +13,8 @@ import (
 //	UPDATE deployments SET replicas = 5 WHERE name = 'web';
 //	UPDATE labels SET value = 'shop' WHERE resource = 'pods' AND name = 'web-1' AND label = 'app';
 //
-// These UPDATEs propose a patch, so they keep what other clients, and other rows of the statement, write meanwhile.
+// A shorthand makes the same kind of proposal as all_objects, but with a patch, which needs no field that an encrypted
+// Secret hides. The checks that all views share are in sqlstore/proposal.sql.
 
 // replicas lists the views that can be scaled, each with the column that can be set instead of replicas. In 2/5, the
 // number after the slash counts.
@@ -33,9 +34,10 @@ func (t Table) triggers() []View {
 	if t.Namespaced {
 		key = text(t.Prefix) + " || OLD.namespace || '/' || OLD.name"
 	}
-	made := []View{rejectInsert(t.Name, "INSERT INTO all_objects (json)"), {Name: t.Name + "_delete", SQL: fmt.Sprintf(
-		"CREATE TRIGGER %s INSTEAD OF DELETE ON %s BEGIN INSERT INTO proposal (key) VALUES (%s); %s END",
-		quote(t.Name+"_delete"), quote(t.Name), key, nameStatement("DELETE FROM "+t.Name))}}
+	made := []View{
+		rejectInsert(t.Name, "INSERT INTO all_objects (json)"),
+		trigger(t.Name, "delete", "DELETE", "", propose("DELETE FROM "+t.Name, "delete", key, "uid", "uid")),
+	}
 	column := replicas[t.Name]
 	if column == "" {
 		return append(made, t.protectColumns())
@@ -49,39 +51,34 @@ func trigger(view, suffix, event, condition string, statements ...string) View {
 	if condition != "" {
 		condition = "WHEN " + condition + "\n"
 	}
-	return View{Name: name, SQL: fmt.Sprintf("CREATE TRIGGER %s INSTEAD OF %s ON %s\n%s%sBEGIN\n  %s\nEND",
+	return View{Name: name, SQL: fmt.Sprintf("CREATE TRIGGER %s INSTEAD OF %s ON %s\n%s%sBEGIN %s END",
 		quote(name), event, quote(view), builtinMark, condition, strings.Join(statements, "\n  "))}
 }
 
 // noUserTrigger is the condition that no user has a trigger on the view for an event. SQLite runs all triggers of an
 // event, so ours would otherwise reject or repeat the user's write.
 func noUserTrigger(view, event string) string {
-	return fmt.Sprintf(`NOT EXISTS (SELECT * FROM sqlite_schema WHERE tbl_name = %s COLLATE NOCASE AND type = 'trigger'
-  AND NOT instr(sql, %s) AND %s LIKE '%%INSTEADOF%s%%')`, text(view), text("-- managed by kuberow"),
+	return fmt.Sprintf(`NOT EXISTS (SELECT * FROM sqlite_schema WHERE tbl_name = %s COLLATE NOCASE AND type = 'trigger'`+
+		` AND NOT instr(sql, %s) AND %s LIKE '%%INSTEADOF%s%%')`, text(view), text("-- managed by kuberow"),
 		`replace(replace(replace(replace(sql, ' ', ''), char(9), ''), char(10), ''), char(13), '')`, event)
 }
 
-// nameStatement records which statement made the proposal that a trigger has just inserted. SQLite's time stands
-// still during a statement, so it tells two apart unless they begin in the same millisecond. Unlike for an INSERT INTO
-// proposal, total_changes() does not help: a statement on a view changes no rows of its own.
-//
-// It uses an upsert, because the conflict clause of the user's statement would override a REPLACE.
-func nameStatement(command string) string {
-	return "INSERT INTO proposal_statement (id, command, run) VALUES (last_insert_rowid(), " + text(command) +
-		", strftime('%s %f', 'now')) ON CONFLICT (id) DO UPDATE SET command = excluded.command, run = excluded.run;"
+// propose returns a statement that adds a proposal for an existing object. values can use its id and uid.
+func propose(command, verb, key, columns, values string) string {
+	return fmt.Sprintf("INSERT INTO proposal (command, verb, key, %s) SELECT %s, '%s', key, %s"+
+		" FROM (SELECT %s AS key) LEFT JOIN live USING (key);", columns, text(command), verb, values, key)
 }
 
 // rejectInsert replaces SQLite's error, which does not say what to do. It yields to a user's own trigger.
 func rejectInsert(view, advice string) View {
 	name := view + "_no_insert"
 	message := "cannot insert into this view; use " + advice + ", or INSERT INTO proposal (key, value)"
-	return View{Name: name, SQL: fmt.Sprintf(`CREATE TRIGGER %s INSTEAD OF INSERT ON %s BEGIN
-  SELECT RAISE(ABORT, %s)
-  FROM sqlite_schema WHERE lower(tbl_name) = %s AND sql LIKE '%%INSTEAD OF INSERT%%' GROUP BY type HAVING count(*) = 1;
-END`, quote(name), quote(view), text(message), text(view))}
+	return View{Name: name, SQL: fmt.Sprintf(`CREATE TRIGGER %s INSTEAD OF INSERT ON %s BEGIN SELECT RAISE(ABORT, %s)
+  FROM sqlite_schema WHERE lower(tbl_name) = %s AND sql LIKE '%%INSTEAD OF INSERT%%' GROUP BY type HAVING count(*) = 1; END`,
+		quote(name), quote(view), text(message), text(view))}
 }
 
-// protectColumns fails an UPDATE that changes any column but the writable ones.
+// protectColumns fails an UPDATE that changes any column but the writable ones, or every UPDATE if there are none.
 func (t Table) protectColumns(writable ...string) View {
 	var before, after []string
 	for _, c := range t.described {
@@ -91,41 +88,50 @@ func (t Table) protectColumns(writable ...string) View {
 		}
 	}
 	message := "no column of " + t.Name + " can be written"
+	condition := noUserTrigger(t.Name, "UPDATE")
 	if len(writable) > 0 {
 		message = "only " + strings.Join(writable, " and ") + " can be written in " + t.Name
+		condition = fmt.Sprintf("(%s) IS NOT (%s)\n  AND %s",
+			strings.Join(after, ", "), strings.Join(before, ", "), condition)
 	}
 	if t.Name != "all_objects" {
 		message += "; to change any field, use UPDATE all_objects SET json = json_set(json, ...)"
 	}
-	changed := fmt.Sprintf("(%s) IS NOT (%s)", strings.Join(after, ", "), strings.Join(before, ", "))
-	return trigger(t.Name, "read_only", "UPDATE", changed+"\n  AND "+noUserTrigger(t.Name, "UPDATE"),
-		"SELECT RAISE(ABORT, "+text(message)+");")
+	return trigger(t.Name, "read_only", "UPDATE", condition, "SELECT RAISE(ABORT, "+text(message)+");")
 }
 
 // scaleTrigger proposes the number in replicas or in the other column, whichever has changed.
 func scaleTrigger(view, column, key string) View {
-	propose := fmt.Sprintf(`INSERT INTO proposal (key, patch)
-  SELECT %[2]s, json_object('spec', json_object('replicas', CASE
+	patch := fmt.Sprintf(`(SELECT json_object('spec', json_object('replicas', CASE
     WHEN NEW.%[1]s IS NOT OLD.%[1]s AND CAST(n AS TEXT) IS NOT other
       THEN RAISE(ABORT, 'replicas and %[1]s are the same field; set only one of them')
     WHEN n <> '' AND n NOT GLOB '*[^0-9]*' THEN CAST(n AS INTEGER)
     ELSE RAISE(ABORT, 'the value must be a number of replicas, such as 5') END))
   FROM (SELECT iif(NEW.replicas IS OLD.replicas, other, NEW.replicas) AS n, other
-    FROM (SELECT substr(NEW.%[1]s, instr(NEW.%[1]s, '/') + 1) AS other));`, column, key)
-	return trigger(view, "replicas", "UPDATE OF replicas, "+column, "", propose, nameStatement("UPDATE "+view))
+    FROM (SELECT substr(NEW.%[1]s, instr(NEW.%[1]s, '/') + 1) AS other)))`, column)
+	return trigger(view, "replicas", "UPDATE OF replicas, "+column, "",
+		propose("UPDATE "+view, "update", key, "base, patch", "id, "+patch))
 }
 
 // labelTriggers let the view labels be written. A label that gets another name loses the old one.
 func labelTriggers() []View {
-	const patch = `INSERT INTO proposal (key, patch) VALUES (OLD.key, json_object('metadata', json_object('labels',
-    %s)));`
+	patch := func(command, labels string) string {
+		return propose(command, "update", "OLD.key", "base, patch",
+			"id, json_object('metadata', json_object('labels',\n    "+labels+"))")
+	}
+	const remove = "json_object(OLD.label, NULL)"
 	return []View{
 		rejectInsert("labels", "UPDATE all_objects SET json = json_set(json, '$.metadata.labels.NAME', 'VALUE')"),
-		trigger("labels", "delete", "DELETE", "",
-			fmt.Sprintf(patch, "json_object(OLD.label, NULL)"), nameStatement("DELETE FROM labels")),
-		trigger("labels", "update", "UPDATE OF label, value", "",
-			"SELECT RAISE(ABORT, 'the name of a label cannot be NULL') WHERE NEW.label IS NULL;",
-			fmt.Sprintf(patch, `json_set(json_object(OLD.label, NULL), '$."' || NEW.label || '"', NEW.value)`),
-			nameStatement("UPDATE labels")),
+		trigger("labels", "delete", "DELETE", "", patch("DELETE FROM labels", remove)),
+		trigger("labels", "update", "UPDATE OF label, value", "", checkLabel,
+			patch("UPDATE labels", "iif(NEW.label = OLD.label, json_object(OLD.label, NEW.value || ''),\n"+
+				"      json_object(OLD.label, NULL, NEW.label || '', NEW.value || ''))")),
 	}
 }
+
+const checkLabel = `SELECT CASE
+    WHEN NEW.label IS NULL OR NEW.value IS NULL
+      THEN RAISE(ABORT, 'the name and value of a label cannot be NULL; to remove it, use DELETE FROM labels')
+    WHEN NEW.label <> OLD.label AND EXISTS (SELECT * FROM label WHERE key = OLD.key AND name = NEW.label)
+      THEN RAISE(ABORT, 'the object already has a label of that name')
+  END;`

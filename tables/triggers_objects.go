@@ -1,47 +1,38 @@
 package tables
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // The triggers of all_objects create, change and delete an object of any kind:
 //
 //	UPDATE all_objects SET json = json_set(json, '$.spec.paused', json('true')) WHERE kind = 'Deployment';
 //
-// A proposal's value or patch cannot say which version the statement read, or that the object must be new. So these
-// triggers put an edit into the column patch, which api/edits.go applies:
-//
-//	[{"verb": "update", "uid": "…", "id": 52, "json": {…}}]
-//
-// The edit is in an array because no merge patch is one. A release that does not know edits therefore rejects it.
+// Each adds a proposal with a verb, which api/edits.go applies. sqlite3 cannot show a refusal that comes after the
+// commit, so the triggers reject what is certain to be refused. They copy no kind's validation.
 
 // objectTriggers returns the triggers that make all_objects writable.
 func objectTriggers() []View {
 	const view = "all_objects"
 	// A row that stays the same needs no proposal, unless the statement may mean to undo one that it cannot see yet.
 	const changed = `(NEW.json IS NOT OLD.json
-  OR OLD.key IN (SELECT key FROM proposal_statement CROSS JOIN proposal USING (id) WHERE status = 'pending'))
+  OR EXISTS (SELECT * FROM proposal WHERE key = OLD.key AND status = 'pending'))
   AND `
-	const newObject = "'json', json(" + newJSON + ")"
 	return []View{
 		trigger(view, "create", "INSERT", noUserTrigger(view, "INSERT"),
-			requireObject, rejectEncrypted(newJSON), rejectOtherColumns,
-			proposeEdit(provisionalKey, "'verb', 'create', "+newObject),
-			nameStatement("INSERT INTO "+view)),
+			requireObject, rejectEncrypted(newJSON), rejectOtherColumns, proposeCreate()),
 		trigger(view, "edit", "UPDATE", changed+noUserTrigger(view, "UPDATE"),
 			rejectEncrypted("OLD.json"), requireObject,
-			proposeEdit("OLD.key", "'verb', 'update', 'uid', OLD.uid, 'id', OLD.id, "+newObject),
-			nameStatement("UPDATE "+view)),
+			propose("UPDATE "+view, "update", "OLD.key", "base, value", "id, json("+newJSON+")"), rejectStatus),
 		trigger(view, "remove", "DELETE", noUserTrigger(view, "DELETE"),
-			proposeEdit("OLD.key", "'verb', 'delete', 'uid', OLD.uid"),
-			nameStatement("DELETE FROM "+view)),
+			propose("DELETE FROM "+view, "delete", "OLD.key", "uid", "uid")),
 	}
 }
 
-// newJSON is the written value as text, because sqlite3's readfile returns a blob.
-const newJSON = "CAST(NEW.json AS TEXT)"
-
-// provisionalKey names a new object until the server, which knows the resource of each kind, fills in its key.
-const provisionalKey = "json_extract(" + newJSON + ", '$.kind') || " +
-	"coalesce(' ' || json_extract(" + newJSON + ", '$.metadata.name'), '')"
+// newJSON is the written value as text. sqlite3's readfile returns a blob of text, and jsonb_set one of JSONB.
+const newJSON = "iif(typeof(NEW.json) <> 'blob' OR json_valid(CAST(NEW.json AS TEXT)), " +
+	"CAST(NEW.json AS TEXT), json(NEW.json))"
 
 const requireObject = `SELECT CASE
     WHEN j IS NULL THEN RAISE(ABORT, 'json must be a JSON object, but is NULL; did a subquery find no row?')
@@ -64,6 +55,59 @@ func rejectEncrypted(object string) string {
   WHERE json_extract(%[1]s, '$.kind') = 'Secret' AND json_extract(%[1]s, '$.data') GLOB 'k8s:enc:*';`, object)
 }
 
-func proposeEdit(key, members string) string {
-	return "INSERT INTO proposal (key, patch) VALUES (" + key + ",\n    json_array(json_object(" + members + ")));"
+// definitions selects the value of each CRD.
+const definitions = `SELECT value AS crd FROM live JOIN kv USING (id)
+      WHERE live.key GLOB '/registry/apiextensions.k8s.io/customresourcedefinitions/*' AND json_valid(value)`
+
+// rejectStatus fails an edit of nothing but a status that the API server ignores. It does so for every kind but a
+// custom resource without the status subresource.
+const rejectStatus = `SELECT RAISE(ABORT,
+    'status cannot be changed: the API server ignores it except on the status subresource, which controllers write')
+  FROM (SELECT json(` + newJSON + `) AS j)
+  WHERE j <> json(OLD.json) AND json_remove(j, '$.status') = json_remove(OLD.json, '$.status')
+    AND NOT EXISTS (SELECT * FROM (` + definitions + `), json_each(crd, '$.spec.versions') AS v
+      WHERE json_extract(crd, '$.metadata.name') = OLD.resource || '.' || OLD.api_group
+        AND json_type(v.value, '$.subresources.status') IS NULL);`
+
+// proposeCreate rejects a name that is taken and a namespace that is missing, and otherwise adds the proposal. Until
+// the server fills in the object's key, that is its kind and name, with the namespace unless that is default.
+//
+// Outside the built-in kinds and the CRDs, it is not certain that a kind has a namespace at all.
+func proposeCreate() string {
+	var namespaced []string
+	for _, t := range All() {
+		for _, r := range t.Resources {
+			if t.Namespaced {
+				namespaced = append(namespaced, r.Group+"/"+r.Resource)
+			}
+		}
+	}
+	return `INSERT INTO proposal (command, verb, value, key)
+  SELECT 'INSERT INTO all_objects', 'create', j, CASE
+    WHEN EXISTS (SELECT * FROM resource AS r CROSS JOIN live AS l CROSS JOIN kv USING (id)
+        WHERE r.api_group = n.api_group AND l.key IN (prefix || n.name, prefix || n.namespace || '/' || n.name)
+          AND iif(json_valid(value), json_extract(value, '$.kind'), NULL) = kind
+          AND NOT EXISTS (SELECT * FROM proposal WHERE key = l.key AND status = 'pending' AND verb = 'delete'))
+      THEN RAISE(ABORT, 'an object of this kind and name already exists; UPDATE it, or DELETE it first')
+    WHEN n.name <> '' AND EXISTS (SELECT * FROM proposal WHERE key = n.key AND status = 'pending'
+        AND json_extract(value, '$.apiVersion') = json_extract(j, '$.apiVersion'))
+      THEN RAISE(ABORT, 'an object of this kind and name already exists in a pending proposal')
+    WHEN NOT EXISTS (SELECT * FROM proposal WHERE status = 'pending' AND verb IS NOT 'delete'
+        AND key IN ('Namespace ' || n.namespace, '/registry/namespaces/' || n.namespace))
+      AND NOT EXISTS (SELECT * FROM live AS l WHERE key = '/registry/namespaces/' || n.namespace
+        AND NOT EXISTS (SELECT * FROM proposal WHERE key = l.key AND status = 'pending' AND verb = 'delete'))
+      AND (instr(' ` + strings.Join(namespaced, " ") + ` ',
+          ' ' || n.api_group || '/' || lower(iif(kind GLOB '*y', rtrim(kind, 'y') || 'ie',
+            iif(kind GLOB '*ss', kind || 'e', rtrim(kind, 's')))) || 's ')
+        OR EXISTS (SELECT * FROM (` + definitions + `)
+          WHERE json_extract(crd, '$.spec.group', '$.spec.names.kind', '$.spec.scope')
+            = json_array(n.api_group, kind, 'Namespaced')))
+      THEN RAISE(ABORT, 'the object''s namespace does not exist, or is being deleted; INSERT the Namespace first')
+    ELSE n.key END
+  FROM (SELECT *, substr(version, 1, max(instr(version, '/') - 1, 0)) AS api_group,
+      kind || coalesce(' ' || iif(namespace = 'default' OR kind = 'Namespace', '', namespace || '/') || name, '') AS key
+    FROM (SELECT j, json_extract(j, '$.apiVersion') AS version, json_extract(j, '$.kind') AS kind,
+        coalesce(nullif(json_extract(j, '$.metadata.namespace'), ''), 'default') AS namespace,
+        json_extract(j, '$.metadata.name') AS name
+      FROM (SELECT json(` + newJSON + `) AS j))) AS n;`
 }

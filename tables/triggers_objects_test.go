@@ -3,6 +3,7 @@ package tables
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -17,9 +18,11 @@ const (
 
 func openWithObjects(t *testing.T) *store {
 	t.Helper()
-	s := openStore(t)
+	s := openWithTriggers(t, filepath.Join(t.TempDir(), "cluster.db"))
+	s.MustExec(`INSERT INTO resource VALUES ('/registry/deployments/', 'apps', 'deployments')`)
 	s.put(t, write{key: webKey, value: webJSON})
 	s.put(t, write{key: "/registry/secrets/default/db", value: `{"kind":"Secret","apiVersion":"v1","data":"k8s:enc:x"}`})
+	s.put(t, write{key: "/registry/namespaces/default", value: `{"kind":"Namespace","apiVersion":"v1"}`})
 	s.MustExec(`UPDATE live SET uid = 'uid-' || name`)
 	s.MustExec(`INSERT INTO label VALUES ('app', 'web', ?)`, webKey)
 	return s
@@ -42,7 +45,7 @@ func (s *store) expectWrite(t *testing.T, statement, want string) {
 			out, failure = exec.CommandContext(t.Context(), program, s.path, statement).CombinedOutput()
 		}
 		var got []string
-		if err := s.Select(&got, `SELECT key || coalesce(' ' || patch, '') FROM proposal ORDER BY id`); err != nil {
+		if err := s.Select(&got, `SELECT concat_ws(' ', key, verb, uid, base, value, patch) FROM proposal ORDER BY id`); err != nil {
 			t.Fatal(err)
 		}
 		ok := strings.Join(got, "\n") == want
@@ -59,16 +62,16 @@ func (s *store) expectWrite(t *testing.T, statement, want string) {
 func TestWritesToAllObjects(t *testing.T) {
 	s := openWithObjects(t)
 	const set = "UPDATE all_objects SET json = "
-	created := `Pod p [{"verb":"create","json":` + strings.Trim(podJSON, "'") + `}]`
+	created := `Pod p create ` + strings.Trim(podJSON, "'")
 	for _, c := range [][2]string{
 		{set + `json_set(json, '$.spec.replicas', 3)` + isWeb,
-			webKey + ` [{"verb":"update","uid":"uid-web","id":1,"json":` + strings.Replace(webJSON, "2", "3", 1) + `}]`},
-		{"DELETE FROM all_objects" + isWeb, webKey + ` [{"verb":"delete","uid":"uid-web"}]`},
+			webKey + ` update 1 ` + strings.Replace(webJSON, "2", "3", 1)},
+		{"DELETE FROM all_objects" + isWeb, webKey + ` delete uid-web`},
 		{"INSERT INTO all_objects (json) VALUES (" + podJSON + ")", created},
 		{"INSERT INTO all_objects (json) VALUES (CAST(" + podJSON + " AS BLOB))", created},
 		{"INSERT INTO all_objects (kind, namespace, name, json) VALUES ('Pod', 'default', 'p', " + podJSON + ")", created},
 		{set + `json_set(json, '$.spec.env[0]', 1)` + isWeb, // the manual's way to begin a list
-			webKey + ` [{"verb":"update","uid":"uid-web","id":1,"json":` + strings.Replace(webJSON, "2", `2,"env":[1]`, 1) + `}]`},
+			webKey + ` update 1 ` + strings.Replace(webJSON, "2", `2,"env":[1]`, 1)},
 		{set + "json, name = name", ""},
 
 		{set + "(SELECT json FROM all_objects WHERE name = 'typo')" + isWeb, "is NULL"},
@@ -80,13 +83,13 @@ func TestWritesToAllObjects(t *testing.T) {
 		{set + "json_set(json, '$.a', 1)", "Secret is encrypted"},
 		{set + "json_set(json, '$.a', 1), name = 'other'" + isWeb, "only json can be written"},
 		{"INSERT INTO all_objects (json) VALUES (" + podJSON + "), (NULL)", "is NULL"},
-		{"INSERT INTO all_objects (json) SELECT json FROM all_objects", "Secret is encrypted"},
+		{"INSERT INTO all_objects (json) SELECT json FROM all_objects WHERE name = 'db'", "Secret is encrypted"},
 		{"INSERT INTO all_objects (namespace, json) VALUES ('shop', " + podJSON + ")", "only json can be written"},
 		{"INSERT INTO all_objects (uid, json) VALUES ('mine', " + podJSON + ")", "only json can be written"},
 
 		{"UPDATE deployments SET replicas = 3, images = 'nginx'", "only replicas and ready can be written"},
 		{"UPDATE deployments SET replicas = 3, ready = '0/4'", "set only one of them"},
-		{"UPDATE deployments SET replicas = 3, ready = '0/3', age = age", webKey + ` {"spec":{"replicas":3}}`},
+		{"UPDATE deployments SET replicas = 3, ready = '0/3', age = age", webKey + ` update 1 {"spec":{"replicas":3}}`},
 		{"UPDATE labels SET value = 'shop', name = 'other'", "only label and value can be written"},
 		{"UPDATE labels SET label = NULL", "cannot be NULL"},
 	} {
@@ -121,7 +124,8 @@ func TestEveryOtherColumnIsProtected(t *testing.T) {
 				t.Errorf("changing %s.%s: %v", view, column, err)
 			}
 		}
-		if _, err := s.Exec("UPDATE " + quote(view) + " SET " + strings.Join(unchanged, ", ")); err != nil {
+		_, err := s.Exec("UPDATE " + quote(view) + " SET " + strings.Join(unchanged, ", "))
+		if (err == nil) != (writable[view] != nil) {
 			t.Errorf("setting the columns of %s to their own values: %v", view, err)
 		}
 	}
@@ -130,17 +134,17 @@ func TestEveryOtherColumnIsProtected(t *testing.T) {
 
 func TestTriggersYieldToThoseOfUsers(t *testing.T) {
 	s := openWithObjects(t)
-	const body = " BEGIN INSERT INTO proposal (key) VALUES ('mine'); END"
+	const body = " BEGIN INSERT INTO proposal (key, verb) VALUES ('mine', 'delete'); END"
 	s.MustExec("CREATE TRIGGER all_objects_delete INSTEAD OF DELETE ON all_objects" + body)
 	s.install(t)
-	s.expectWrite(t, "DELETE FROM all_objects"+isWeb, "mine")
+	s.expectWrite(t, "DELETE FROM all_objects"+isWeb, "mine delete")
 	s.expectWrite(t, "INSERT INTO all_objects (json) VALUES (NULL)", "is NULL") // it has no trigger for this event
 
 	s.MustExec("CREATE TRIGGER adds instead\n\tof  insert ON All_Objects" + body)
 	s.MustExec("DROP TRIGGER all_objects_edit; CREATE TRIGGER all_objects_edit INSTEAD OF UPDATE ON all_objects" + body)
 	s.MustExec("CREATE TRIGGER images INSTEAD OF UPDATE OF images ON deployments" + body)
 	s.install(t)
-	s.expectWrite(t, "INSERT INTO all_objects (name) VALUES ('a')", "mine")
-	s.expectWrite(t, "UPDATE all_objects SET name = 'a', json = NULL"+isWeb, "mine")
-	s.expectWrite(t, "UPDATE deployments SET images = 'nginx'", "mine")
+	s.expectWrite(t, "INSERT INTO all_objects (name) VALUES ('a')", "mine delete")
+	s.expectWrite(t, "UPDATE all_objects SET name = 'a', json = NULL"+isWeb, "mine delete")
+	s.expectWrite(t, "UPDATE deployments SET images = 'nginx'", "mine delete")
 }

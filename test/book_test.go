@@ -234,9 +234,6 @@ func (r *reader) block(language, code string) {
 		switch out, ok := r.run(code); {
 		case !ok:
 			r.fail(code, out, "failed")
-		// kuberow sql succeeds even if the server rejects a write.
-		case strings.Count(out, "│ error") > len(proposalDone.FindAllString(out, -1)):
-			r.fail(code, out, "a proposal was not accepted")
 		}
 	}
 }
@@ -295,7 +292,7 @@ var (
 	// failure matches the start of an error from kuberow or kubectl, of a failed exec, and of a failed trace's verdict.
 	failure = regexp.MustCompile(`(?m)^(kuberow: |error: |Error from server|The \w+ "[^"]*" is invalid: |` +
 		`command terminated with exit code |Likely cause: |  Cause   )`)
-	// proposalDone matches an accepted SQL write. A rejected one has the same columns and exit status.
+	// proposalDone matches an accepted SQL write.
 	proposalDone = regexp.MustCompile(`│ done +│`)
 )
 

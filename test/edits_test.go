@@ -13,6 +13,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/fielddiff"
+	"kuberow/test/e2e"
 )
 
 var editsPerKind = flag.Int("edits", 8, "the number of edits per kind in TestEditsAgreeWithKubectlReplace")
@@ -48,11 +49,18 @@ func TestEditsAgreeWithKubectlReplace(t *testing.T) {
 			}
 			want, accepted := r.run("kuberow kubectl replace -f edited.json --dry-run=server -o json 2>stderr")
 
-			db.MustExec("DELETE FROM proposal; UPDATE all_objects SET json = " + edit + row)
+			_, err := db.Exec("DELETE FROM proposal; UPDATE all_objects SET json = " + edit + row)
+			if strings.HasSuffix(edit, "NULL)") && err != nil && strings.Contains(err.Error(), "is NULL") {
+				continue // kubectl would remove the field
+			}
+			e2e.Must(t, err)
 			for get("SELECT count(*) FROM proposal WHERE status = 'pending'") != "0" {
 				r.mustRun("kuberow kubectl get --raw /version") // a deterministic server first takes the proposals
 			}
 			reason := get("SELECT coalesce(max(error), '') FROM proposal")
+			if accepted && strings.Contains(reason, "would put its value back") { // kubectl does not notice
+				continue
+			}
 			if accepted != (reason == "") {
 				t.Fatalf("%s, %s: SQL reports %q, and kubectl %q", kind, edit, reason, r.mustRun("cat stderr"))
 			}

@@ -87,6 +87,7 @@ func (r *REST) serve(w http.ResponseWriter, req *http.Request) error {
 		defer cancel()
 	}
 	c.op = r.newOp(ctx, r.sender(req), info.Verb, res, version, sub, info.Namespace, info.Name)
+	c.proposal = ProposalFrom(ctx)
 	negotiate := wire.Negotiate
 	switch {
 	case res.Custom && (sub == nil || sub.Scale == nil):

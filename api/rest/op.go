@@ -33,6 +33,7 @@ type op struct {
 	line      commandLine                     // likewise
 	options   runtime.Object                  // for admission, as the two below
 	asked     string                          // the name that the request had, also when a webhook changed it
+	proposal  *Proposal                       // the SQL write that this carries out, until it has written; usually nil
 	scales    *scaleChange                    // what a change of the scale subresource is; nil: it can be read off the objects
 }
 

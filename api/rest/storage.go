@@ -82,7 +82,7 @@ func (o *op) propose(t *sqlstore.Txn, old, obj runtime.Object) (*sqlstore.Result
 			causes.Write{Kind: o.Resource.Kind, Verb: o.Verb, Subresource: o.Subresource, Old: old, New: obj})
 	}
 	start := time.Now()
-	res, err := o.rest.Proposer.Propose(o.Ctx, cmd)
+	res, err := o.submit(cmd)
 	o.rest.observe(storeOperation(t), o.Resource, start)
 	if err == nil {
 		err = res.Err

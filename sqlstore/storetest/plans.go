@@ -24,6 +24,7 @@ var mayScan = map[string]string{
 	"reconcile.(*storeView).ownedOrEnding": "the garbage collector looks at everything once, when it starts",
 	"api.stateCollector.objects":           "/metrics counts every object, once in a scrape",
 	"tables.CellsOf":                       "its kv is a single row that is not stored",
+	"sqlstore.(*Store).FinishUnrecorded":   "it runs at a start, and only if a proposal is pending",
 	"AND (0)":                              "never true, so nothing is read",
 }
 

@@ -86,6 +86,7 @@ var corrections = map[string]string{
 	"722820f5ae31e4f541ebf191e780973f": "10917092e7c1afd013f107106b3c3f53", // 47 rejects wide rules and pod addresses
 	"fccaacdcbfc31f35008392c836157a38": "9143fc41ef304f2728280e96dd8b6fe0", // 49 rejects a pod that evaded admission
 	"0c21ffe7e50f04b5b827a99b030d3e3f": "d6c34ff174d8b6031cb58ef33ed04d1a", // 54 checks that the cleanup came first
+	"c1ff2d1a7ce8aa50ac75451226838482": "21b8438a8f82222e3816a96c2f0ffe12", // 12 deletes with DELETE
 }
 
 // notRegraded precedes the conditions that a correction has appended to a check's query. The grader does not repeat

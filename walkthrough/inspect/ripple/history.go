@@ -64,6 +64,9 @@ const inLessonSetup = `q.revision <= coalesce(
 
 const setupColumns = inLabSetup + ` AS lab_setup, ` + inLessonSetup + ` AS lesson_setup`
 
+// notMarker leaves out the key that accompanies each SQL write if there are several members (sqlstore/claim.go).
+const notMarker = `kv.key NOT GLOB '/kuberow/proposals/*'`
+
 const joined = `LEFT JOIN kv AS p ON p.id = kv.prev_id
 	LEFT JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix <= kv.key AND prefix = substr(kv.key, 1, length(prefix)))`
 
@@ -79,7 +82,7 @@ func Changes(ctx context.Context, db sqlx.QueryerContext, f Filter) ([]Row, erro
 	var rows []Row
 	err := sqlx.SelectContext(ctx, db, &rows, `
 		SELECT `+columns()+` FROM kv JOIN request AS q ON q.id = kv.request_id `+joined+`
-		WHERE kv.id > ?1 AND (?2 = '' OR kv.key = ?2) AND q.at >= ?3
+		WHERE kv.id > ?1 AND (?2 = '' OR kv.key = ?2) AND q.at >= ?3 AND `+notMarker+`
 			AND CASE ?4 WHEN '' THEN ?2 <> '' OR coalesce(r.resource, '') NOT IN ('events', 'leases') ELSE r.resource = ?4 END
 			AND (?5 IN ('', q.user, q.agent, replace(q.agent, ' (inferred)', ''),
 				replace(q.agent, 'default-', ''), substr(q.agent, 1, instr(q.agent, '/') - 1))

@@ -92,7 +92,7 @@ func ReadAfter(ctx context.Context, db sqlx.QueryerContext, origin, revision int
 	var rows []Row
 	err := sqlx.SelectContext(ctx, db, &rows, `
 		SELECT `+columns()+`, `+foldColumns+` FROM request AS q JOIN kv ON kv.mod_revision = q.revision `+joined+`
-		WHERE q.origin = ? AND q.revision > ? ORDER BY kv.id`, origin, revision)
+		WHERE q.origin = ? AND q.revision > ? AND `+notMarker+` ORDER BY kv.id`, origin, revision)
 	if err != nil {
 		return nil, fmt.Errorf("read the ripple of revision %d: %w", origin, err)
 	}

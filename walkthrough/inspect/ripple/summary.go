@@ -23,7 +23,7 @@ func Summary(ctx context.Context, db sqlx.QueryerContext, origin int64) (string,
 	}
 	err := sqlx.SelectContext(ctx, db, &groups, `
 		WITH written AS NOT MATERIALIZED (
-			SELECT q.* FROM request AS q JOIN kv ON kv.mod_revision = q.revision WHERE q.origin = ?)
+			SELECT q.* FROM request AS q JOIN kv ON kv.mod_revision = q.revision WHERE q.origin = ? AND `+notMarker+`)
 		SELECT min(revision) AS revision, at, user, agent, command, verb, step, count(*) AS count,
 			impersonator <> '' AS impersonated, count(DISTINCT revision) AS requests,
 			(SELECT at FROM written ORDER BY revision DESC LIMIT 1) AS last_at

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"slices"
 	"strings"
-	"time"
+
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib"
 
 	"kuberow/internal/base/dbfile"
 	"kuberow/server/datadir"
+	"kuberow/sqlstore"
 	"kuberow/walkthrough/internal/sqlhelp"
 	"kuberow/walkthrough/internal/sqlquery"
 )
@@ -37,6 +39,9 @@ type database struct {
 
 	replaced  error // why the session is closed; nil while it is open
 	queryOnly bool  // the one pragma that the next session inherits
+
+	proposals   []int64 // the IDs that this connection has added, and not yet reported
+	unannounced bool    // some are new, and wait for a COMMIT
 }
 
 // Open opens the file. Statements wait up to 30 s for the server's own writes.
@@ -73,6 +78,7 @@ func (s *Shell) Run(ctx context.Context, statement string) error {
 	err := run(ctx, statement)
 	if err != nil && ctx.Err() != nil {
 		_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // fails if there is no transaction
+		s.file.proposals = nil
 		return interruptedError{ctx.Err()}
 	}
 	return err
@@ -84,9 +90,6 @@ func (interruptedError) Error() string   { return "interrupted; any open transac
 func (e interruptedError) Unwrap() error { return e.cause }
 
 func (s *Shell) script(ctx context.Context, script string) error {
-	var lastProposal, changes int64
-	row := s.file.Conn.QueryRowContext(ctx, `SELECT coalesce(max(id), 0), total_changes() FROM proposal`)
-	isCluster := row.Scan(&lastProposal, &changes) == nil
 	for _, statement := range sqlquery.Split(script) {
 		r, err := s.executeWithGradeViews(ctx, statement)
 		if err != nil {
@@ -95,11 +98,15 @@ func (s *Shell) script(ctx context.Context, script string) error {
 		if err := s.print(ctx, r, s.Width); err != nil {
 			return err
 		}
+		if err := s.reportProposals(ctx); err != nil {
+			return err
+		}
 	}
-	if !isCluster {
-		return nil
+	if s.file.unannounced {
+		s.file.unannounced = false
+		fmt.Fprintln(s.Stderr, "The proposals are applied once they are committed.")
 	}
-	return s.reportProposals(ctx, lastProposal, changes)
+	return nil
 }
 
 // execute runs one of the user's statements.
@@ -108,7 +115,7 @@ func (s *Shell) execute(ctx context.Context, statement string) (r result, err er
 		return s.query(ctx, statement)
 	}
 	err = s.file.Write(statement, func() error {
-		r, err = s.query(ctx, statement)
+		r, err = s.write(ctx, statement)
 		return err
 	})
 	return r, err
@@ -141,46 +148,9 @@ func (s *Shell) explain(ctx context.Context, statement string, err error) error 
 	if strings.Contains(err.Error(), "only_the_server_writes_here__insert_into_proposal") {
 		return errors.New("only the server writes this table; write to all_objects as .help shows, or insert into proposal")
 	}
+	if e, ok := errors.AsType[*sqlite.Error](err); ok && e.Code() == sqlite3.SQLITE_BUSY {
+		return fmt.Errorf("%w; %s holds a write transaction open; finish it or close the program",
+			err, sqlstore.WriteLockHolder(s.file.path))
+	}
 	return sqlhelp.Explain(ctx, s.file.Conn, statement, err)
-}
-
-// proposalTimeout is how long the shell waits for the server, which polls for proposals five times a second.
-const proposalTimeout = 2 * time.Second
-
-// reportProposals prints the outcome of new proposals, unless this connection has changed no rows.
-func (s *Shell) reportProposals(ctx context.Context, after, changes int64) error {
-	for until := time.Now().Add(proposalTimeout); ; {
-		r, err := s.query(ctx, `SELECT key, status, coalesce(error, '') AS error FROM proposal
-			WHERE id > ? AND total_changes() > ?`, after, changes)
-		if err != nil || len(r.rows) == 0 {
-			return err
-		}
-		pending := slices.ContainsFunc(r.rows, func(row []any) bool { return row[1] == "pending" })
-		if !pending || time.Now().After(until) {
-			err := s.print(ctx, r, 0)
-			if pending {
-				fmt.Fprintln(s.Stderr, "Pending proposals are applied once they are committed and a server is running.")
-			}
-			return errors.Join(err, s.reportDeletions(ctx, after))
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
-}
-
-// reportDeletions names the objects that new proposals delete. Their status alone does not tell a deletion from an
-// update, and a subquery that finds nothing turns an INSERT INTO proposal into one.
-func (s *Shell) reportDeletions(ctx context.Context, after int64) error {
-	r, err := s.query(ctx, `
-		SELECT iif(status = 'done', 'Deleted ', 'A pending proposal will delete ') || key
-		FROM proposal NATURAL LEFT JOIN (SELECT NULL AS patch) -- the oldest files lack that column
-		WHERE id > ? AND status <> 'refused' AND key GLOB '/*' AND value IS NULL
-			AND (patch IS NULL OR patch GLOB '[[]{"verb":"delete",*') ORDER BY id`, after)
-	for _, row := range r.rows {
-		fmt.Fprintln(s.Stderr, row[0])
-	}
-	return err
 }

@@ -22,8 +22,8 @@ setup:
     kuberow sql "INSERT INTO proposal (key, patch) SELECT key, json_object('data', json_object('shelf', '2'))
     FROM live WHERE key LIKE '/registry/configmaps/attic/box-%' AND name NOT LIKE '%5'"
   - >
-    kuberow sql "INSERT INTO proposal (key) SELECT key
-    FROM live WHERE key LIKE '/registry/configmaps/attic/box-2%'"
+    kuberow sql "DELETE FROM all_objects
+    WHERE key GLOB '/registry/configmaps/attic/box-2*'"
   - >
     kuberow sql "WITH RECURSIVE box(n) AS (SELECT 20 UNION ALL SELECT n + 1 FROM box WHERE n < 22)
     INSERT INTO proposal (key, value) SELECT '/registry/configmaps/attic/box-' || n, json_object('apiVersion', 'v1', 'kind', 'ConfigMap',

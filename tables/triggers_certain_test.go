@@ -1,0 +1,94 @@
+package tables
+
+import (
+	"strings"
+	"testing"
+)
+
+// sqlite3 shows no later refusal, so these must be SQL errors, in each version of it.
+func TestCertainRefusalsAreSQLErrors(t *testing.T) {
+	s := openWithObjects(t)
+	const crds = "/registry/apiextensions.k8s.io/customresourcedefinitions/"
+	s.put(t, write{key: crds + "backups.example.com", value: `{"metadata":{"name":"backups.example.com"},
+		"spec":{"group":"example.com","scope":"Namespaced","names":{"kind":"Backup"},"versions":[{"name":"v1"}]}}`})
+	set := func(arguments string) string {
+		return "UPDATE all_objects SET json = json_set(json, " + arguments + ")" + isWeb + ";"
+	}
+	insert := func(version, kind, metadata string) string {
+		return `INSERT INTO all_objects (json) VALUES ('{"apiVersion":"` + version + `","kind":"` + kind +
+			`","metadata":{` + metadata + `}}');`
+	}
+	const (
+		direct    = "INSERT INTO proposal (key, value) VALUES ('" + webKey + "', "
+		increment = "UPDATE deployments SET replicas = replicas + 1;"
+		remove    = "DELETE FROM deployments;"
+		elsewhere = `"name":"a","namespace":"shop"`
+	)
+	for _, c := range [][2]string{
+		{direct + "(SELECT 1 WHERE 0))", "both NULL"},
+		{"INSERT OR IGNORE INTO proposal (key) VALUES ('/registry/namespaces/default')", "both NULL"},
+		{direct + "'null')", "JSON object"},
+		{direct + "'{')", "JSON object"},
+		{direct + `'{"spec":{"replicas":null}}')`, "a value is NULL"},
+		{set("'$.spec.replicas', NULL"), "a value is NULL"},
+		{set("'$.spec', NULL"), "a value is NULL"},
+		{set(`'$.metadata.labels."a.b/c"', NULL`), "a value is NULL"},
+		{set("'$.stringData.password', NULL"), "a value is NULL"},
+		{"UPDATE labels SET value = NULL", "cannot be NULL"},
+
+		{set("'$.spec.a', hex(zeroblob(800000))"), "too large"},
+		{set("'$.status.replicas', 3"), "status cannot be changed"},
+		{insert("apps/v1", "Deployment", `"name":"web"`), "already exists"},
+		{insert("v1", "Pod", `"name":"p"`) + insert("v1", "Pod", `"name":"p","namespace":"default"`), "already exists"},
+		{insert("v1", "Pod", elsewhere), "namespace does not exist"},
+		{insert("v1", "Endpoints", elsewhere), "namespace does not exist"},
+		{insert("networking.k8s.io/v1", "Ingress", elsewhere), "namespace does not exist"},
+		{insert("networking.k8s.io/v1", "NetworkPolicy", elsewhere), "namespace does not exist"},
+		{insert("example.com/v1", "Backup", elsewhere), "namespace does not exist"},
+		{"DELETE FROM namespaces;" + insert("v1", "Pod", ""), "is being deleted"},
+		{"INSERT INTO proposal (key, value) VALUES ('/registry/deployments/shop/a', '{}')", "namespace does not exist"},
+
+		{increment + increment, "conflict"},
+		{increment + "UPDATE deployments SET replicas = 2", "conflict"},
+		{increment + set("'$.spec.replicas', 2"), "conflict"},
+		{increment + set("'$.spec.replicas', 5"), "conflict"},
+		{set("'$.spec.replicas', 5") + increment, "conflict"},
+		{set("'$.spec.replicas', 5") + set("'$.spec.replicas', 5"), "conflict"},
+		{"DELETE FROM labels; UPDATE labels SET value = 'shop'", "conflict"},
+		{remove + increment, "deletes this object"},
+		{remove + remove, "deletes this object"},
+	} {
+		s.expectFailure(t, c[0], c[1])
+	}
+	for statements, proposals := range map[string]string{
+		"INSERT INTO proposal (key, patch) VALUES ('" + webKey + `', '{"spec":{"replicas":null}}')`: "1",
+		set("'$.spec.template.metadata.creationTimestamp', NULL"):                                   "1",
+		set("'$.spec.a', hex(zeroblob(700000))"):                                                    "1",
+		insert("v1", "PersistentVolume", elsewhere):                                                 "1",
+		insert("v1", "ConfigMap", `"name":"web","annotations":null`):                                "1",
+		insert("v1", "Pod", `"generateName":"p"`) + insert("v1", "Pod", `"generateName":"p"`):       "2",
+		insert("v1", "Namespace", `"name":"shop"`) + insert("v1", "Pod", elsewhere):                 "2",
+		remove + insert("apps/v1", "Deployment", `"name":"web"`):                                    "2",
+		increment + set("'$.spec.paused', json('true')") + "UPDATE labels SET value = 5":            "3",
+	} {
+		s.MustExec(statements)
+		s.expect(t, "SELECT count(*) FROM proposal", proposals)
+		s.MustExec("DELETE FROM proposal")
+	}
+}
+
+// expectFailure runs statements in a trigger, so that an error leaves no proposal of an earlier one.
+func (s *store) expectFailure(t *testing.T, statements, message string) {
+	t.Helper()
+	s.MustExec("CREATE TABLE button (n); CREATE TRIGGER button AFTER INSERT ON button BEGIN " +
+		strings.TrimSuffix(statements, ";") + "; END")
+	s.expectWrite(t, "INSERT INTO button VALUES (1)", message)
+	s.MustExec("DROP TABLE button")
+}
+
+func TestJSONBIsAccepted(t *testing.T) {
+	s := openWithObjects(t)
+	s.MustExec("UPDATE all_objects SET json = jsonb_set(json, '$.spec.replicas', 3)" + isWeb)
+	s.MustExec("INSERT INTO all_objects (json) VALUES (jsonb(" + podJSON + "))")
+	s.expect(t, "SELECT value FROM proposal ORDER BY id", strings.Replace(webJSON, "2", "3", 1), strings.Trim(podJSON, "'"))
+}

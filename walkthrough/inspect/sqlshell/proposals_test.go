@@ -1,0 +1,37 @@
+package sqlshell_test
+
+import (
+	"strings"
+	"testing"
+
+	"kuberow/sqlstore/storetest"
+	"kuberow/walkthrough/inspect/sqlshell"
+)
+
+func TestOnlyTheShellsOwnProposalsAreReported(t *testing.T) {
+	store := storetest.Open(t)
+	var out strings.Builder
+	s, err := sqlshell.Open(store.Path(), &out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = s.Close() }()
+	s.Format = "csv"
+	const insert = "INSERT INTO proposal (key, value, status, revision) VALUES "
+	for _, c := range []struct{ script, output, failure string }{
+		{insert + "('/a', '{}', 'refused', NULL); SELECT 1", "key,status,error /a,refused,", "refused 1 of 1"},
+		{insert + "('/b', '{}', 'done', 2)", "key,status,error /b,done,", ""},
+		{"BEGIN;" + insert + "('/c', '{}', 'refused', NULL)", "The proposals are applied once they are committed.", ""},
+		{"ROLLBACK", "", ""},
+		{"/* none */ DELETE FROM proposal WHERE 0", "The statement changed nothing.", ""},
+	} {
+		out.Reset()
+		err := s.Run(t.Context(), c.script)
+		if (err != nil) != (c.failure != "") || err != nil && !strings.Contains(err.Error(), c.failure) {
+			t.Errorf("%s: got error %v, want %q", c.script, err, c.failure)
+		}
+		if got := strings.Join(strings.Fields(out.String()), " "); got != c.output {
+			t.Errorf("%s: printed %q, want %q", c.script, got, c.output)
+		}
+	}
+}
