@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/manual/book"
@@ -20,6 +21,7 @@ type index struct {
 	StopWords    []string      `json:"stopWords"`
 	SuffixRules  [][][2]string `json:"suffixRules"`
 	MinStem      int           `json:"minStem"`
+	MinPrefix    int           `json:"minPrefix"`
 }
 
 // postings maps a term to pairs of a document's position and the term's weight in it.
@@ -69,7 +71,7 @@ func (f *field) add(p *Page, document []string) {
 func (m *Manual) buildIndex() *index {
 	x := &index{
 		PageTerms: postings{}, SectionTerms: postings{}, Definitions: m.definitions(),
-		StopWords: stopWords, SuffixRules: suffixRules, MinStem: minStem,
+		StopWords: stopWords, SuffixRules: suffixRules, MinStem: minStem, MinPrefix: minPrefix,
 	}
 	var labels, bodies, headings, sections, pairs field
 	for i, p := range m.Pages {
@@ -144,15 +146,37 @@ func (p postings) scores(query []string) map[int]int {
 
 // unmentioned returns the words of a query that no page has.
 func (x *index) unmentioned(query string) []string {
-	return slices.DeleteFunc(keywords(query), func(word string) bool { return len(x.PageTerms[stem(word)]) > 0 })
+	return slices.DeleteFunc(keywords(query), func(word string) bool {
+		return len(x.PageTerms[stem(word)]) > 0 || len(x.completions(stem(word))) > 0
+	})
+}
+
+// minPrefix is the length from which the start of a word is specific enough to search for.
+const minPrefix = 5
+
+// completions returns the words that start with a term that no page has, such as crashloopbackoff for crashloop.
+func (x *index) completions(term string) (words []string) {
+	if len(term) < minPrefix || len(x.PageTerms[term]) > 0 {
+		return nil
+	}
+	for word := range x.PageTerms {
+		if strings.HasPrefix(word, term) && !strings.Contains(word, " ") {
+			words = append(words, word)
+		}
+	}
+	return words
 }
 
 // Search returns the pages that match any word of a query, best first. A page's score is its own plus that of its
 // best section. A term of the glossary gets its definition first.
 func (m *Manual) Search(query string) (found []Result) {
 	x := m.index()
-	pages := x.PageTerms.scores(withPhrases(terms(query)))
-	sections := x.SectionTerms.scores(withPhrases(terms(query)))
+	wanted := withPhrases(terms(query))
+	for _, term := range terms(query) {
+		wanted = append(wanted, x.completions(term)...)
+	}
+	pages := x.PageTerms.scores(wanted)
+	sections := x.SectionTerms.scores(wanted)
 	scores := map[int]int{}
 	for i, r := range x.Results {
 		if pages[r.Page] > 0 {

@@ -85,6 +85,17 @@ func TestSearchLeadsFromADefinitionToItsSection(t *testing.T) {
 	}
 }
 
+func TestSearchCompletesAnUnknownWord(t *testing.T) {
+	m := load(t)
+	want := m.Search("CrashLoopBackOff")
+	if got := m.Search("crashloop"); len(got) == 0 || !slices.Contains(want, got[0]) {
+		t.Errorf("crashloop finds %v, want one of %v first", got, want)
+	}
+	if unknown := m.index().unmentioned("crashloop crashloopy"); !slices.Equal(unknown, []string{"crashloopy"}) {
+		t.Errorf("the unmentioned words are %q", unknown)
+	}
+}
+
 func TestSearchDoesNotSolveTheMystery(t *testing.T) {
 	m := load(t)
 	for _, suspect := range []string{"ana", "ben", "cleo", "dan"} {
@@ -104,7 +115,7 @@ func TestBrowserRanksAsGoDoes(t *testing.T) {
 	site, err := m.Site(Edition{})
 	check(t, err)
 	queries := []string{"", "the", "constructor __proto__", "Running POLICIES, denied", "größe --data-dir"}
-	queries = append(queries, "finalizers", "What is a resource version?", "tombstone", "managedFields")
+	queries = append(queries, "finalizers", "What is a resource version?", "tombstone", "managedFields", "crashloop")
 	for _, q := range questions(t) {
 		queries = append(queries, q[0])
 	}

@@ -7,7 +7,7 @@
  * @typedef {{result: SearchResult, keys: string[], taughtIn: number, section: string}} Definition
  * @typedef {Record<string, [number, number][]>} Postings
  * @typedef {{results: SearchResult[], pageTerms: Postings, sectionTerms: Postings, stopWords: string[],
- *   suffixRules: [string, string][][], minStem: number, definitions: Definition[]}} SearchIndex
+ *   suffixRules: [string, string][][], minStem: number, minPrefix: number, definitions: Definition[]}} SearchIndex
  */
 
 /** @param {SearchIndex} index @param {string} word */
@@ -30,11 +30,18 @@ function sumWeights(postings, terms) {
   return sums;
 }
 
+/** Returns the words that start with a term that no page has. @param {SearchIndex} index @param {string} term */
+function completionsOf({ pageTerms, minPrefix }, term) {
+  if (term.length < minPrefix || Object.hasOwn(pageTerms, term)) return [];
+  return Object.keys(pageTerms).filter(word => word.startsWith(term) && !word.includes(' '));
+}
+
 /** Returns the best section of each matching page, best first. @param {SearchIndex} index @param {string} text */
 function searchManual(index, text) {
   const words = (text.toLowerCase().match(/[a-z0-9]+/g) ?? []).filter(word => !index.stopWords.includes(word));
   const stems = words.map(word => stemOf(index, word));
   const terms = [...stems, ...stems.slice(1).map((stem, i) => `${stems[i]} ${stem}`)];
+  terms.push(...stems.flatMap(stem => completionsOf(index, stem)));
   const pages = sumWeights(index.pageTerms, terms);
   const sections = sumWeights(index.sectionTerms, terms);
   const ranked = index.results
