@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/internal/sqlquery"
 )
 
 // print writes a result in the shell's format.
@@ -65,6 +66,8 @@ func cellText(v any) string {
 		return ""
 	case []byte:
 		return cellText(string(v))
+	case float64:
+		return sqlquery.FormatReal(v)
 	case string:
 		if !utf8.ValidString(v) {
 			return base64.StdEncoding.EncodeToString([]byte(v))

@@ -128,7 +128,7 @@ func (r *result) scan(rows *sql.Rows) error {
 			r.More = true
 			return nil
 		}
-		values, to := make([]sql.NullString, len(r.Columns)), make([]any, len(r.Columns))
+		values, to := make([]cell, len(r.Columns)), make([]any, len(r.Columns))
 		for i := range values {
 			to[i] = &values[i]
 		}
@@ -145,8 +145,19 @@ func (r *result) scan(rows *sql.Rows) error {
 	return rows.Err()
 }
 
+// cell is a value of a result, as text.
+type cell struct{ sql.NullString }
+
+// Scan implements sql.Scanner.
+func (c *cell) Scan(value any) error {
+	if number, isReal := value.(float64); isReal {
+		value = sqlquery.FormatReal(number)
+	}
+	return c.NullString.Scan(value)
+}
+
 // shown is a value as a person can read it.
-func shown(v sql.NullString) string {
+func shown(v cell) string {
 	switch {
 	case !v.Valid:
 		return "NULL"

@@ -38,7 +38,7 @@ func writeCSV(out *bytes.Buffer, rows *sql.Rows) error {
 	}
 	w := csv.NewWriter(out)
 	_ = w.Write(record) // writes to a buffer do not fail
-	values := make([]sql.NullString, len(record))
+	values := make([]cell, len(record))
 	targets := make([]any, len(record))
 	for i := range values {
 		targets[i] = &values[i]
