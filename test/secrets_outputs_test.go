@@ -84,7 +84,8 @@ var unsearchedCommands = map[string][]string{
 // pageRoutes has the query of each route, with the columns of readPages as $1 to $5.
 var pageRoutes = map[string]string{
 	"object": "?id=$1", "row": "?id=$1", "ripple": "?origin=$3", "state": "?kind=secrets&at=$2",
-	"entry": "?index=$4&term=$5", "diagnosis": "?id=$1", "save": "",
+	"entry": "?index=$4&term=$5", "diagnosis": "?id=$1", "save": "", "findings": "",
+	"version": "?id=$1&at=$2",
 }
 
 // unsearchedRoutes are the static files, the feed, which a saved page includes, and the two that the manual says are

@@ -25,6 +25,7 @@ var mayScan = map[string]string{
 	"api.stateCollector.objects":           "/metrics counts every object, once in a scrape",
 	"tables.CellsOf":                       "its kv is a single row that is not stored",
 	"sqlstore.(*Store).FinishUnrecorded":   "it runs at a start, and only if a proposal is pending",
+	"inspect/diagnose.":                    "a diagnosis of the whole cluster looks at every object",
 	"AND (0)":                              "never true, so nothing is read",
 }
 

@@ -148,7 +148,7 @@ func (f flusher) Write(p []byte) (int, error) {
 }
 
 // rippleRoutes are those of the web UI that return JSON or events.
-var rippleRoutes = strings.Fields("feed ripple state row entry object podlogs sql")
+var rippleRoutes = strings.Fields("feed ripple state findings version row entry object podlogs sql")
 
 // serveRipple serves the web UI for a student's cluster: the hub's own files, and the container's data. Those scripts
 // were written for a server that they can trust, so they run in a sandbox, with an origin of their own and no cookies.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,8 +25,9 @@ type browser struct {
 	ctx context.Context
 }
 
-// open opens a page. Whatever the browser complains of, such as a request that the page may not make, fails the test.
-func open(t *testing.T, url string) *browser {
+// open opens a page. Whatever the browser complains of, such as a request that the page may not make, fails the test,
+// unless it contains one of the tolerated texts.
+func open(t *testing.T, url string, tolerated ...string) *browser {
 	t.Helper()
 	path, err := exec.LookPath("chromium")
 	if err != nil {
@@ -47,7 +49,8 @@ func open(t *testing.T, url string) *browser {
 	go func() {
 		defer close(read)
 		for m, err := range messages {
-			if err == nil && (m.IsException() || m.Type == "error") {
+			isExpected := func(text string) bool { return strings.Contains(fmt.Sprint(m), text) }
+			if err == nil && (m.IsException() || m.Type == "error") && !slices.ContainsFunc(tolerated, isExpected) {
 				t.Errorf("the page: %s", m)
 			}
 		}
@@ -233,9 +236,9 @@ func TestASavedPagePlaysWithoutAServer(t *testing.T) {
 	saved.until(`document.title.startsWith('One kubectl apply')`)
 	saved.until(`document.querySelectorAll('.pod.ready').length === 2`)
 	saved.until(`!/\blive\b/i.test(document.body.innerText) && $('#live').innerText === 'Latest'`)
-	saved.shows("#omitted", "no logs, diagnosis or SQL")
+	saved.shows("#omitted", "no logs, SQL or explanations")
 	saved.do(chromedp.Evaluate[chromedp.Void](`document.querySelector('.chip').click()`))
-	saved.until(`document.querySelector('#row h3')`)
+	saved.until(`document.querySelector('#row h3') && !document.querySelector('.pod')`)
 	if text := saved.ask(`document.querySelector('#row').textContent`); !strings.Contains(text, "created by") {
 		t.Errorf("a row of the saved page says %q", text)
 	}

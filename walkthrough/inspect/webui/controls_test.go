@@ -60,6 +60,7 @@ func TestTableIsSortedAcrossPages(t *testing.T) {
 func TestSavedPageHasFailingObjectsFirst(t *testing.T) {
 	for seed := range uint64(3) {
 		s := newSaver(t, generateHistory(t, seed, 200))
+		s.get("/findings")
 		failing := s.failing(s.store.Revision())
 		s.page.LimitSave(len(failing), unlimited, time.Hour) // less than the newest command alone
 		a := s.save()

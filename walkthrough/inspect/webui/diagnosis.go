@@ -34,16 +34,12 @@ func (p *Page) diagnosis(ctx context.Context, req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	isOwner := p.sql != nil
 	if req.URL.Query().Get("at") == "" {
-		return diagnosisOf(ctx, p.store.Reader(), diagnose.Options{Key: key, Logs: isOwner})
+		return diagnosisOf(ctx, p.store.Reader(), diagnose.Options{Key: key, Logs: p.sql != nil})
 	}
-	at, err := number(req, "at")
+	at, err := p.revisionToDiagnose(req)
 	if err != nil {
 		return nil, err
-	}
-	if !isOwner { // each request would copy the database
-		return nil, &problem{http.StatusForbidden, "only the cluster's owner can diagnose an earlier revision"}
 	}
 	var d *diagnosis
 	err = p.queryAt(ctx, at, func(db *sqlx.DB) (err error) {
@@ -51,6 +47,14 @@ func (p *Page) diagnosis(ctx context.Context, req *http.Request) (any, error) {
 		return err
 	})
 	return d, err
+}
+
+// revisionToDiagnose lets only the owner select a revision, because each one takes a copy of the database.
+func (p *Page) revisionToDiagnose(req *http.Request) (int64, error) {
+	if p.sql == nil {
+		return 0, &problem{http.StatusForbidden, "only the cluster's owner can diagnose an earlier revision"}
+	}
+	return number(req, "at")
 }
 
 func diagnosisOf(ctx context.Context, db *sqlx.DB, o diagnose.Options) (*diagnosis, error) {

@@ -120,7 +120,9 @@ func TestSQLAtARevisionAsCSV(t *testing.T) {
 		`.describe clock`:                                   "now,in Unix seconds\n",
 		`SELECT verdict FROM pods`:                          ".describe pods lists its columns\n",
 		`.backup x`:                                         "SELECT * FROM start_here\n",
-		`SELECT * FROM volume_file`:                         "can only be queried at the latest\n",
+		`SELECT * FROM volume_file`:                         "can only be queried at the latest revision\n",
+		`SELECT * FROM podz`:                                ".tables lists the tables and views\n",
+		`SELECT 1000000.0 * 3, 0.00001, 1e300`:              "3000000,0.00001,1e+300\n",
 	} {
 		if _, got := s.send("POST", fmt.Sprintf("/sql?format=csv&at=%d", first), query); !strings.HasSuffix(got, want) {
 			t.Errorf("%s: got %.200q, want %.200q", query, got, want)

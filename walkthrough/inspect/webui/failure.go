@@ -10,22 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// startupGrace is how many seconds an object may be unready before it counts as failing.
-const startupGrace = 30
-
-// failure is what an object's status reports as wrong. The zero value means healthy.
-type failure struct {
-	reason string
-	from   int64 // the Unix time from which it counts
-}
-
-func (f failure) at(now int64) string {
-	if now < f.from {
-		return ""
-	}
-	return f.reason
-}
-
 // objectStatus has the fields that report failures, across all kinds.
 type objectStatus struct {
 	Phase, Reason         string
@@ -34,33 +18,33 @@ type objectStatus struct {
 	ContainerStatuses     []corev1.ContainerStatus
 }
 
-// failureOf interprets a status by the API conventions, so it also works for most custom resources.
-func failureOf(kind string, status []byte) failure {
+// failureOf returns the error that a status reports, or "". It follows the API conventions, so it also works for most
+// custom resources. Being unready is no error, except for a node; diagnose decides when it has lasted too long.
+func failureOf(kind string, status []byte) string {
 	var s objectStatus
 	_ = json.Unmarshal(status, &s) // a custom resource may use these names with other types
 	if s.Phase == "Succeeded" {
-		return failure{}
+		return ""
 	}
 	if reason := containerFailure(slices.Concat(s.InitContainerStatuses, s.ContainerStatuses)); reason != "" {
-		return failure{reason: reason}
+		return reason
 	}
 	if s.Phase == "Failed" || s.Phase == "Lost" || s.Phase == "Unknown" {
-		return failure{reason: cmp.Or(s.Reason, s.Phase)}
+		return cmp.Or(s.Reason, s.Phase)
 	}
-	var unready failure
+	var unready string
 	for _, c := range s.Conditions {
 		switch fmt.Sprintf("%s=%s", c.Type, c.Status) {
 		case "Failed=True", "ReplicaFailure=True", "Degraded=True", "Stalled=True", "Denied=True",
 			"MemoryPressure=True", "DiskPressure=True", "PIDPressure=True":
-			return failure{reason: cmp.Or(c.Reason, c.Type)}
+			return cmp.Or(c.Reason, c.Type)
 		case "PodScheduled=False", "Progressing=False":
 			if c.Reason == corev1.PodReasonUnschedulable || c.Reason == "ProgressDeadlineExceeded" {
-				return failure{reason: c.Reason}
+				return c.Reason
 			}
-		case "Ready=False", "Ready=Unknown", "Available=False", "AbleToScale=False", "Established=False":
-			unready = failure{reason: "Not" + c.Type}
-			if kind != "Node" {
-				unready.from = c.LastTransitionTime.Unix() + startupGrace
+		case "Ready=False", "Ready=Unknown":
+			if kind == "Node" {
+				unready = "NotReady"
 			}
 		}
 	}

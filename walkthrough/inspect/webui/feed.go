@@ -53,6 +53,8 @@ type chunk struct {
 	Asks     bool      `json:"asks"`              // the page may ask in SQL
 	Imported bool      `json:"imported"`          // the cluster is a read-only import
 
+	Compact int64 `json:"compact,omitempty"` // earlier revisions are gone, although they may still have marks
+
 	Server serverState `json:"server,omitempty"` // a change is sent even without a new revision
 
 	File    *shownFile `json:"file,omitempty"`    // only with Whole; nil if the cluster's own server shows the page
@@ -219,6 +221,7 @@ func (p *Page) serveFeed(w http.ResponseWriter, req *http.Request) {
 		c, grown := p.feed.since(after, server)
 		if c != nil {
 			c.Asks = p.sql != nil
+			c.Compact = p.store.CompactRevision()
 			text, err := json.Marshal(c)
 			if err != nil {
 				return

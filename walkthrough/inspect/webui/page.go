@@ -37,6 +37,9 @@ type Page struct {
 	dots  dots
 	grown grown
 	logs  logs
+
+	diagnoser diagnoser
+
 	turns map[string]*sync.Mutex // by path: who asks for a large ripple keeps nobody from the rest
 
 	db     sqlx.QueryerContext // the store's reader; while saving, its prepared statements
@@ -90,12 +93,13 @@ func New(ctx context.Context, c Config) *Page {
 func newPage(ctx context.Context, from source, c Config) *Page {
 	p := &Page{ctx: ctx, store: from, sql: c.SQL, newLink: c.Link, answers: map[string]answer{}, feed: feed{store: from, grown: make(chan struct{})}, dots: dots{byID: map[int64]dot{}},
 		turns: map[string]*sync.Mutex{"/ripple": {}, "/state": {}, "/row": {}, "/entry": {}, "/save": {},
-			"/object": {}, "/podlogs": {}, "/sql": {}, "/diagnosis": {}},
+			"/object": {}, "/podlogs": {}, "/sql": {}, "/diagnosis": {}, "/findings": {}, "/version": {}},
 		summaries: cache.New[int64, summary](cacheBytes), rendered: cache.New[int64, []byte](cacheBytes),
 		changes: cache.New[int64, string](cacheBytes),
 		logs:    logs{ctx: ctx, store: from, excerpt: c.Excerpt, heard: map[uint64]*heard{}, news: make(chan struct{})}}
 	p.db = from.Reader()
 	p.tracer.DB = p.db
+	p.diagnoser.past = cache.New[int64, findings](cacheBytes)
 	p.limits = defaultSaveLimits
 	if c.SQL != nil {
 		p.kubeconfig = c.Kubeconfig
@@ -143,6 +147,8 @@ func (p *Page) Handler() http.Handler {
 	}
 	mux.HandleFunc("GET /object", p.serve(p.object))
 	mux.HandleFunc("GET /diagnosis", p.serve(p.diagnosis))
+	mux.HandleFunc("GET /findings", p.serve(p.findings))
+	mux.HandleFunc("GET /version", p.serve(p.version))
 	if p.kubeconfig != "" {
 		mux.HandleFunc("GET /podlogs", p.serve(p.podLogs))
 	}
@@ -204,7 +210,9 @@ func (p *Page) takes(key string) bool {
 // An answer is kept for the next browser that asks.
 type answer struct {
 	text []byte
-	at   int64 // of the store, when it was made
+
+	// When it was made: the store's revisions, and the number of diagnoses.
+	at, compact, diagnoses int64
 }
 
 // The cache is cleared when it reaches either limit.
@@ -219,7 +227,7 @@ const cacheEntryBytes = 160
 // cacheKey identifies a response by the parameters that the routes read.
 func cacheKey(req *http.Request) string {
 	parts, query := []string{req.URL.Path}, req.URL.Query()
-	for _, name := range []string{"id", "beside", "origin", "at", "kind", "index", "term", "namespace", "filter", "page", "rows", "sort"} {
+	for _, name := range []string{"id", "beside", "origin", "at", "kind", "index", "term", "namespace", "filter", "page", "rows", "sort", "live"} {
 		parts = append(parts, query.Get(name))
 	}
 	return fmt.Sprintf("%q", parts)
@@ -240,6 +248,7 @@ func (p *problem) Error() string { return p.text }
 // serve answers with JSON. Thirty browsers that ask for the same make one answer.
 func (p *Page) serve(f func(context.Context, *http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
+		w.Header().Set("Cache-Control", "no-store") // a browser would keep a 410 for good
 		text, err := p.answer(req, f)
 		if err != nil {
 			status, wrong := http.StatusInternalServerError, new(problem)
@@ -250,7 +259,6 @@ func (p *Page) serve(f func(context.Context, *http.Request) (any, error)) http.H
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
-		w.Header().Set("Cache-Control", "no-store")
 		_, _ = w.Write(text)
 	}
 }
@@ -260,12 +268,17 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 	turn.Lock()
 	defer turn.Unlock()
 	key, now := cacheKey(req), p.store.Revision()
+	compact := p.store.CompactRevision()
+	diagnoses := p.diagnoser.runs.Load()
 	p.mu.Lock()
 	a, ok := p.answers[key]
 	p.mu.Unlock()
+	ok = ok && a.compact == compact
 	switch req.URL.Path {
-	case "/entry", "/podlogs": // these change without a new revision
+	case "/entry", "/podlogs", "/findings": // these change without a new revision
 		ok = false
+	case "/state":
+		ok = ok && a.diagnoses == diagnoses
 	case "/ripple", "/object", "/diagnosis": // these grow; all others belong to one revision
 		ok = ok && a.at == now
 	}
@@ -293,7 +306,7 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 		p.cached = 0
 	}
 	p.cached += size
-	p.answers[key] = answer{text, now}
+	p.answers[key] = answer{text, now, compact, diagnoses}
 	return text, nil
 }
 

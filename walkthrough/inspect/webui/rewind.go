@@ -22,7 +22,6 @@ type rewinder struct {
 
 	requests []ripple.Row     // oldest first; each ID is a log index
 	lanes    map[int64]string // by log index
-	term     int64
 }
 
 // write is what it takes to undo a kv row.
@@ -54,7 +53,7 @@ func newRewinder(ctx context.Context, from source, first, last int64) (*rewinder
 	for i := range r.requests {
 		r.lanes[r.requests[i].ID] = r.requests[i].Lane()
 	}
-	return r, db.GetContext(ctx, &r.term, `SELECT term FROM raft_state`)
+	return r, nil
 }
 
 // keysAt returns rows that are valid until it is asked for an earlier revision.
@@ -95,9 +94,9 @@ func (r *rewinder) requestAt(revision int64) *ripple.Row {
 	return &r.requests[later-1]
 }
 
-// logAt returns the end of the Raft log at a revision.
+// logAt returns the end of the Raft log at a revision, without its term.
 func (r *rewinder) logAt(revision int64) entries {
-	log := entries{Index: r.requestAt(revision).ID, Term: r.term}
+	log := entries{Index: r.requestAt(revision).ID}
 	for index := max(1, log.Index-entriesShown+1); index <= log.Index; index++ {
 		log.Lanes = append(log.Lanes, r.lanes[index])
 	}

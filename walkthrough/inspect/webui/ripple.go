@@ -166,7 +166,7 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 	if err != nil {
 		return line{}, err
 	}
-	failing := summaries[l.ID].failure.at(l.At/int64(time.Second)) != ""
+	failing := summaries[l.ID].failure != "" // a line is a write, so only the status that it wrote counts
 	texts, err := l.Texts(ctx, p.db)
 	for i := range texts {
 		texts[i], _, _ = strings.Cut(texts[i], " ×")

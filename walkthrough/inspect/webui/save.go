@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"html/template"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jmoiron/sqlx"
@@ -57,6 +59,7 @@ type answers struct {
 	States  map[string][]json.RawMessage `json:"states"`  // by kind, oldest first
 	Rows    map[int64]json.RawMessage    `json:"rows"`    // each a detail
 	YAML    map[int64]json.RawMessage    `json:"yaml"`    // by row
+	Until   map[int64]int64              `json:"until"`   // by row, the revision that replaced it, if any
 
 	StatesFrom int64    `json:"statesFrom"`        // the first revision that has states
 	Omitted    []string `json:"omitted,omitempty"` // each completes "It also omits"
@@ -93,8 +96,8 @@ func (p *Page) save(ctx context.Context) ([]byte, error) {
 		return file
 	}
 	var script []byte
-	for _, name := range []string{"format", "focus", "table", "object", "cause", "ripple",
-		"diagnosis", "loading", "status", "sqlresult", "sql", "imported", "page"} {
+	for _, name := range []string{"format", "theme", "requests", "findings", "steps", "focus", "table", "object",
+		"cause", "ripple", "diagnosis", "loading", "status", "sqlresult", "sql", "imported", "page"} {
 		script = append(script, part(name+".js")...)
 	}
 	var out bytes.Buffer
@@ -111,6 +114,10 @@ func (p *Page) save(ctx context.Context) ([]byte, error) {
 }
 
 func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
+	found, err := p.findingsToSave(ctx)
+	if err != nil {
+		return nil, err
+	}
 	whole, _ := p.feed.since(0, stateCopy)
 	if whole == nil {
 		return nil, errors.New("there is no history to save yet")
@@ -120,6 +127,9 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 		return nil, err
 	}
 	ctx = redact.WithKnown(ctx, known)
+	for key, symptom := range found.symptoms {
+		found.symptoms[key] = known.Text(symptom)
+	}
 	whole.Commands = slices.Clone(whole.Commands) // the live page shares them
 	for i, c := range whole.Commands {
 		whole.Commands[i].Title = known.Text(c.Title)
@@ -137,23 +147,36 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 		States:  map[string][]json.RawMessage{},
 		Rows:    map[int64]json.RawMessage{},
 		YAML:    map[int64]json.RawMessage{},
+		Until:   map[int64]int64{},
 	}
 	ids, err := batch.saveCommands(ctx, a, whole)
 	if err != nil {
 		return nil, err
 	}
-	failing, err := batch.failingRows(ctx, whole.Last)
+	failing, others, err := batch.listedRows(ctx, whole.Last, found)
 	if err != nil {
 		return nil, err
 	}
 	left := p.limits.start() // the failing objects use it first, because they are what a reader opens
-	if err := batch.saveRows(ctx, a, failing, "failing object", left); err != nil {
-		return nil, err
+	for _, rows := range [][]int64{failing, ids, others} {
+		if err := batch.saveRows(ctx, a, rows, left); err != nil {
+			return nil, err
+		}
 	}
-	if err := batch.saveRows(ctx, a, ids, "row", left); err != nil {
-		return nil, err
-	}
-	return a, batch.saveStates(ctx, a)
+	a.noteUnsaved(failing, "failing object")
+	a.noteUnsaved(ids, "row")
+	a.noteUnsaved(others, "other object")
+	return a, batch.saveStates(ctx, a, found)
+}
+
+// findingsToSave returns a copy of the findings that Live shows. It has none if the diagnosis fails.
+func (p *Page) findingsToSave(ctx context.Context) (findings, error) {
+	p.turns["/findings"].Lock()
+	defer p.turns["/findings"].Unlock()
+	_, err := p.diagnosePresent(ctx)
+	found := p.diagnoser.at(0, true)
+	found.symptoms = maps.Clone(found.symptoms)
+	return found, err
 }
 
 // saveCommands saves the newest commands and their part of the feed. It returns their rows, newest command first.
@@ -200,43 +223,59 @@ func (p *Page) saveCommands(ctx context.Context, a *answers, whole *chunk) (ids 
 	return ids, nil
 }
 
-// failingRows returns the rows of the objects that a saved page can show as failing at a revision. Events come last,
-// and only a page of them, because a cluster can have thousands of warnings.
-func (p *Page) failingRows(ctx context.Context, revision int64) (ids []int64, err error) {
-	now, err := p.timeOf(ctx, revision)
-	if err != nil {
-		return nil, err
-	}
-	var events []int64
+// listedRows returns the rows of the objects that a saved page lists at its last revision. Of the events it returns
+// only a page of warnings, last, because a cluster can have thousands.
+func (p *Page) listedRows(ctx context.Context, revision int64, found findings) (failing, others []int64, err error) {
+	kinds := found.bannerKinds()
 	for _, t := range tables.All() {
-		if !slices.Contains(kindsSaved, t.Name) && !slices.Contains(bannerKinds, t.Group+"/"+t.Resource) {
-			continue
+		isCounted := slices.ContainsFunc(kinds, func(k bannerKind) bool { return k.name == t.Name })
+		if slices.Contains(kindsSaved, t.Name) && !isCounted {
+			kinds = append(kinds, bannerKind{name: t.Name, prefix: t.Prefix})
 		}
-		rows, err := p.living(ctx, t.Prefix, revision)
+	}
+	var warnings []int64
+	for _, k := range kinds {
+		rows, err := p.living(ctx, k.prefix, revision)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		summaries, err := p.summarize(ctx, idsOf(rows))
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
+		listed := 0
 		for _, kv := range rows {
-			switch {
-			case summaries[kv.ID].failure.at(now) == "":
-			case t.Name != "events":
-				ids = append(ids, kv.ID)
-			case len(events) < defaultPageSize && (selection{}).includes(namespaceOf(kv.Key, t)):
-				events = append(events, kv.ID)
+			namespace, _, _ := strings.Cut(strings.TrimPrefix(kv.Key, k.prefix), "/")
+			isListed := slices.Contains(kindsSaved, k.name) && (selection{}).includes(namespace)
+			switch fails := found.failure(kv.Key, summaries[kv.ID]) != ""; {
+			case k.name == "events":
+				if fails && isListed && len(warnings) < defaultPageSize {
+					warnings = append(warnings, kv.ID)
+				}
+			case fails:
+				failing = append(failing, kv.ID)
+			case isListed && listed < largestPageSize:
+				listed++
+				others = append(others, kv.ID)
 			}
 		}
 	}
-	return append(ids, events...), nil
+	return append(failing, warnings...), others, nil
 }
 
-// saveRows saves the details of as many rows as the limits allow. noun names those that it omits.
-func (p *Page) saveRows(ctx context.Context, a *answers, ids []int64, noun string, left *budget) error {
-	isSaved := func(id int64) bool { return a.Rows[id] != nil }
-	ids = slices.DeleteFunc(ids, isSaved)
+func (a *answers) unsaved(ids []int64) []int64 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id int64) bool { return a.Rows[id] != nil })
+}
+
+func (a *answers) noteUnsaved(ids []int64, noun string) {
+	if omitted := len(a.unsaved(ids)); omitted > 0 {
+		a.Omitted = append(a.Omitted, "the details of "+ripple.Count(omitted, noun))
+	}
+}
+
+// saveRows saves the details of as many rows as the limits allow.
+func (p *Page) saveRows(ctx context.Context, a *answers, ids []int64, left *budget) error {
+	ids = a.unsaved(ids)
 	wanted := ids[:min(len(ids), p.limits.rows)]
 	if err := p.tracer.Load(ctx, wanted); err != nil {
 		return err
@@ -252,12 +291,16 @@ func (p *Page) saveRows(ctx context.Context, a *answers, ids []int64, noun strin
 		if a.Rows[id], err = left.encode(d); err != nil {
 			return err
 		}
+		until, err := p.replacedAt(ctx, id)
+		if err != nil {
+			return err
+		}
+		if until != 0 {
+			a.Until[id] = until
+		}
 		if _, text, err := p.manifest(ctx, id); err == nil { // a deletion may have lost its object to compaction
 			a.YAML[id], _ = left.encode(text) // a string always encodes
 		}
-	}
-	if omitted := len(slices.DeleteFunc(ids, isSaved)); omitted > 0 {
-		a.Omitted = append(a.Omitted, "the details of "+ripple.Count(omitted, noun))
 	}
 	return nil
 }

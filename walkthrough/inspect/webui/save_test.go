@@ -22,6 +22,7 @@ type savedAnswers struct {
 	Feed          chunk
 	Ripples, Rows map[int64]map[string]any
 	YAML          map[int64]string
+	Until         map[int64]int64
 	States        map[string][]map[string]any
 	StatesFrom    int64
 	Omitted       []string
@@ -31,6 +32,7 @@ type savedAnswers struct {
 var savedPrefixes = map[string]string{
 	"pods": "pods", "deployments": "deployments", "replicasets": "replicasets", "services": "services/specs",
 	"jobs": "jobs", "configmaps": "configmaps", "nodes": "minions", "events": "events",
+	"statefulsets": "statefulsets", "daemonsets": "daemonsets", "persistentvolumeclaims": "persistentvolumeclaims",
 }
 
 // unlimited is more rows or bytes than any test saves.
@@ -130,7 +132,13 @@ func (s *saver) compare(a savedAnswers) {
 	if rows > 0 {
 		omitted = append(omitted, fmt.Sprint("the details of ", rows, " row"))
 	}
+	if n := unsaved(s.others(a.Feed.Last)); n > 0 {
+		omitted = append(omitted, fmt.Sprint("the details of ", n, " other object"))
+	}
 	for id, row := range a.Rows {
+		until := s.numbers(`SELECT coalesce(min(mod_revision), 0) FROM kv
+			WHERE id > ?1 AND key = (SELECT key FROM kv WHERE id = ?1)`, id)
+		s.expectEqual(fmt.Sprint("end of row ", id), a.Until[id], until[0])
 		s.expectEqual(fmt.Sprint("row ", id), row, s.response("/row?id=%d", id))
 		var object struct{ YAML string }
 		if status, text := s.send("GET", fmt.Sprint("/object?id=", id), ""); status != http.StatusNotFound {
@@ -150,9 +158,22 @@ func (s *saver) compare(a savedAnswers) {
 // failing returns the rows that are red in the tables and in the banner.
 func (s *saver) failing(revision int64) (ids []int64) {
 	s.t.Helper()
-	for _, kind := range append(slices.Collect(maps.Keys(savedPrefixes)), "persistentvolumeclaims") {
-		for _, row := range s.table(revision, kind, "namespace=*&rows=500").Rows {
+	for kind := range savedPrefixes {
+		for _, row := range s.table(revision, kind, "namespace=*&rows=500&live=1").Rows {
 			if row.Failure != "" {
+				ids = append(ids, row.ID)
+			}
+		}
+	}
+	return ids
+}
+
+// others returns the rest of the tables' rows, without events.
+func (s *saver) others(revision int64) (ids []int64) {
+	s.t.Helper()
+	for kind := range savedPrefixes {
+		for _, row := range s.table(revision, kind, "rows=500&live=1").Rows {
+			if row.Failure == "" && kind != "events" {
 				ids = append(ids, row.ID)
 			}
 		}
@@ -170,7 +191,11 @@ func (s *saver) compareStates(a savedAnswers) {
 		s.expectEqual("number of states of "+kind, len(a.States[kind]), len(revisions))
 		for i, revision := range revisions {
 			got := a.States[kind][i]
-			want := s.response("/state?kind=%s&at=%d", kind, revision)
+			table := "rows=100"
+			if revision == a.Feed.Last {
+				table = "rows=500&live=1"
+			}
+			want := s.response("/state?kind=%s&at=%d&%s", kind, revision, table)
 			replaced := []string{"kinds", "nodes", "each", "log"} // by recall in page.js
 			if kind == "pods" {
 				replaced = replaced[:1]
@@ -216,9 +241,9 @@ func TestSavedPageNamesWhatItOmits(t *testing.T) {
 		omissions   int
 	}{
 		"older commands do not fit":       {30, unlimited, time.Hour, 1},
-		"the newest command does not fit": {1, unlimited, time.Hour, 3},
-		"bytes run out":                   {unlimited, 300, time.Hour, 4},
-		"time runs out":                   {unlimited, unlimited, 0, 4},
+		"the newest command does not fit": {1, unlimited, time.Hour, 4},
+		"bytes run out":                   {unlimited, 300, time.Hour, 5},
+		"time runs out":                   {unlimited, unlimited, 0, 5},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSaver(t, store)

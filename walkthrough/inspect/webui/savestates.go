@@ -13,7 +13,13 @@ import (
 )
 
 // kindsSaved are those whose tables are in a saved page.
-var kindsSaved = []string{"pods", "deployments", "replicasets", "services", "jobs", "configmaps", "nodes", "events"}
+var kindsSaved = []string{
+	"pods", "deployments", "replicasets", "statefulsets", "daemonsets", "services", "jobs", "configmaps",
+	"persistentvolumeclaims", "nodes", "events",
+}
+
+// earlierPageSize is the length of a table before the last revision, where it is repeated for every write.
+const earlierPageSize = 100
 
 // writesPrefetched is how far ahead stateSaver reads. Reading further is wasted if the budget runs out.
 const writesPrefetched = 256
@@ -24,14 +30,15 @@ type stateSaver struct {
 	page    *Page
 	history *rewinder
 	answers *answers
+	found   findings // of the last revision
 	left    *budget
 	tables  []tables.Table
 	oldest  map[string]int64 // by kind, the revision of the state that was saved last
 }
 
 // saveStates replaces the page's source, so the page is of no other use afterwards.
-func (p *Page) saveStates(ctx context.Context, a *answers) (err error) {
-	s := &stateSaver{page: p, answers: a, left: p.limits.start(), oldest: map[string]int64{}}
+func (p *Page) saveStates(ctx context.Context, a *answers, found findings) (err error) {
+	s := &stateSaver{page: p, answers: a, found: found, left: p.limits.start(), oldest: map[string]int64{}}
 	isUnsaved := func(t tables.Table) bool { return !slices.Contains(kindsSaved, t.Name) }
 	s.tables = slices.DeleteFunc(tables.All(), isUnsaved)
 	a.StatesFrom = max(a.Feed.First, p.store.CompactRevision()) // a command can outlive the states of its time
@@ -39,7 +46,7 @@ func (p *Page) saveStates(ctx context.Context, a *answers) (err error) {
 		return err
 	}
 	p.store = s.history
-	for _, t := range s.tables { // an object can begin to fail without a write, by staying unready
+	for _, t := range s.tables { // only these states have findings
 		if err := s.save(ctx, t, a.Feed.Last); err != nil {
 			return err
 		}
@@ -118,12 +125,20 @@ func (s *stateSaver) save(ctx context.Context, t tables.Table, revision int64) e
 	s.oldest[t.Name] = revision
 	p := s.page
 	saved := &state{Revision: revision, Kind: t.Name, At: s.history.requestAt(revision).At / int64(time.Second)}
+	want := selection{pageSize: earlierPageSize}
+	if revision == s.answers.Feed.Last {
+		saved.found = s.found
+		want.pageSize = largestPageSize
+	}
 	pods, err := p.living(ctx, podsPrefix, revision)
 	if err != nil {
 		return err
 	}
 	if t.Prefix == podsPrefix {
 		saved.Log = s.history.logAt(revision)
+		if err := p.readTerm(ctx, &saved.Log); err != nil {
+			return err
+		}
 		if err := p.nodes(ctx, saved, pods); err != nil {
 			return err
 		}
@@ -135,7 +150,7 @@ func (s *stateSaver) save(ctx context.Context, t tables.Table, revision int64) e
 	if err != nil {
 		return err
 	}
-	if err := p.table(ctx, saved, t, rows, selection{}); err != nil {
+	if err := p.table(ctx, saved, t, rows, want); err != nil {
 		return err
 	}
 	if err := p.addNotices(ctx, saved, t, ""); err != nil {

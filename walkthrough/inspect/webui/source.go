@@ -109,8 +109,7 @@ func (f *fileSource) keysAt(ctx context.Context, prefix string, revision int64) 
 		return nil, err
 	}
 	if revision < compact || revision > current {
-		text := fmt.Sprintf("revision %d is outside the history, which runs from %d to %d", revision, compact, current)
-		return nil, &problem{http.StatusGone, text}
+		return nil, outsideHistory(revision, compact, current)
 	}
 	err = tx.SelectContext(ctx, &rows, query, prefix, sqlstore.PrefixEnd(prefix), revision)
 	return rows, err

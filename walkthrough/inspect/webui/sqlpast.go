@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
+	"regexp"
 
 	"github.com/jmoiron/sqlx"
 
@@ -33,10 +33,21 @@ func (p *Page) queryAt(ctx context.Context, revision int64, query func(*sqlx.DB)
 	}
 	defer db.Close()
 	err = query(db)
-	if err != nil && strings.Contains(err.Error(), "no such table") {
-		return fmt.Errorf("%w at revision %d; tables without history can only be queried at the latest", err, revision)
+	if name := p.tableWithoutHistory(ctx, err); name != "" {
+		return fmt.Errorf("%s has no history, so it can only be queried at the latest revision", name)
 	}
 	return err
+}
+
+var missingTable = regexp.MustCompile(`no such table: (?:main\.)?(\w+)`)
+
+// tableWithoutHistory returns the table that a query of the past has missed, if the present has it.
+func (p *Page) tableWithoutHistory(ctx context.Context, failure error) (name string) {
+	if m := missingTable.FindStringSubmatch(fmt.Sprint(failure)); m != nil {
+		const query = `SELECT name FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE`
+		_ = p.store.Reader().GetContext(ctx, &name, query, m[1]) // without a name, the query's own error is shown
+	}
+	return name
 }
 
 // copyAt writes the copy, with the views of the custom resources that existed then.

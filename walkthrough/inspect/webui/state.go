@@ -36,6 +36,9 @@ type state struct {
 	Kinds      []string      `json:"kinds,omitempty"`
 	Namespaces []string      `json:"namespaces"` // that have objects of the kind; nil if it is cluster-scoped
 	Failing    []failingKind `json:"failing"`
+	Diagnosed  int64         `json:"diagnosed"` // the revision of the findings; 0 for none
+
+	found findings
 
 	// Only an import has these.
 	Notices   []string `json:"notices,omitempty"`
@@ -63,7 +66,7 @@ type dot struct {
 // entries are the newest of the log.
 type entries struct {
 	Index int64    `json:"index"`
-	Term  int64    `json:"term"`
+	Term  int64    `json:"term"`  // of that entry; 0 if the log no longer has it
 	Lanes []string `json:"lanes"` // "" for one that made no revision
 }
 
@@ -82,15 +85,15 @@ func (p *Page) state(ctx context.Context, req *http.Request) (any, error) {
 	want := selection{namespace: query.Get("namespace"), filter: query.Get("filter"), sort: query.Get("sort")}
 	want.page, _ = strconv.Atoi(query.Get("page"))
 	want.pageSize, _ = strconv.Atoi(query.Get("rows"))
-	return p.stateAt(ctx, at, query.Get("kind"), want)
+	return p.stateAt(ctx, at, query.Get("kind"), want, p.diagnoser.at(at, query.Get("live") != ""))
 }
 
-func (p *Page) stateAt(ctx context.Context, at int64, kind string, want selection) (*state, error) {
+func (p *Page) stateAt(ctx context.Context, at int64, kind string, want selection, found findings) (*state, error) {
 	now, err := p.timeOf(ctx, at)
 	if err != nil {
 		return nil, err
 	}
-	s := &state{Revision: at, At: now, Kind: kind}
+	s := &state{Revision: at, At: now, Kind: kind, found: found}
 	pods, err := p.living(ctx, podsPrefix, at)
 	if err != nil {
 		return nil, err
@@ -166,7 +169,7 @@ func (p *Page) nodes(ctx context.Context, s *state, pods []sqlstore.KV) error {
 	}
 	for _, kv := range pods {
 		d := p.dots.byID[kv.ID]
-		d.Failure = summaries[kv.ID].failure.at(s.At)
+		d.Failure = s.found.failure(kv.Key, summaries[kv.ID])
 		if d.Failure == unreadable {
 			d.Name = path.Base(kv.Key)
 			d.node = unreadable
@@ -279,7 +282,7 @@ func (p *Page) readDots(ctx context.Context, pods []sqlstore.KV) error {
 // log reads which requests the newest entries became.
 func (p *Page) log(ctx context.Context, s *state) error {
 	db := p.store.Reader()
-	if err := db.QueryRowxContext(ctx, `SELECT coalesce(max(id), 0), (SELECT term FROM raft_state) FROM request WHERE revision <= ?`, s.Revision).Scan(&s.Log.Index, &s.Log.Term); err != nil {
+	if err := db.QueryRowxContext(ctx, `SELECT coalesce(max(id), 0) FROM request WHERE revision <= ?`, s.Revision).Scan(&s.Log.Index); err != nil {
 		return fmt.Errorf("read the last log index: %w", err)
 	}
 	var rows []ripple.Row
@@ -290,6 +293,16 @@ func (p *Page) log(ctx context.Context, s *state) error {
 	s.Log.Lanes = make([]string, s.Log.Index-first+1)
 	for i := range rows {
 		s.Log.Lanes[rows[i].ID-first] = rows[i].Lane()
+	}
+	return p.readTerm(ctx, &s.Log)
+}
+
+// readTerm sets the term of the newest entry. Terms never decrease, so all entries before one of term 1 have term 1.
+func (p *Page) readTerm(ctx context.Context, log *entries) error {
+	err := p.db.QueryRowxContext(ctx, `SELECT coalesce((SELECT term FROM raft_log WHERE idx = ?1),
+		iif(?1 = snapshot_index OR snapshot_term = 1, snapshot_term, 0)) FROM raft_state`, log.Index).Scan(&log.Term)
+	if err != nil {
+		return fmt.Errorf("read the term of entry %d: %w", log.Index, err)
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"kuberow/sqlstore"
@@ -14,7 +15,7 @@ import (
 
 // summary is what sorting and coloring need to know about a kv row. Rows never change, so summaries are cached.
 type summary struct {
-	failure           failure
+	failure           string // the error in its status; see findings.failure
 	lane              string // of the writer
 	created, lastSeen int64  // Unix times; 0 if unknown
 }
@@ -71,37 +72,54 @@ func (p *Page) summarize(ctx context.Context, ids []int64) (map[int64]summary, e
 		s.lane = r.Lane()
 		s.failure = failureOf(r.Kind, status)
 		if warning && r.Event() {
-			s.failure.reason = "Warning"
+			s.failure = "Warning"
 		}
 		if damaged {
-			s.failure = failure{reason: unreadable}
+			s.failure = unreadable
 		}
 		found[r.ID] = s
-		p.summaries.Put(r.ID, s, cacheEntryBytes+len(s.lane)+len(s.failure.reason))
+		p.summaries.Put(r.ID, s, cacheEntryBytes+len(s.lane)+len(s.failure))
 	}
 	return found, rows.Err()
 }
 
 // failingKind is one entry of the banner: how many objects of a kind fail, and the first of them.
 type failingKind struct {
-	Kind   string `json:"kind"`
-	Count  int    `json:"count"`
-	ID     int64  `json:"id"`
-	Name   string `json:"name"`
-	Reason string `json:"reason"`
+	Kind     string `json:"kind"`
+	Singular string `json:"singular"`
+	Count    int    `json:"count"`
+	ID       int64  `json:"id"`
+	Name     string `json:"name"`
+	Reason   string `json:"reason"`
 }
 
-// bannerKinds are checked at every revision. Other kinds show their failures in their own table.
+// bannerKind is a kind whose failing objects the banner counts.
+type bannerKind struct{ name, singular, prefix string }
+
+// bannerKinds are counted at every revision. Other kinds are counted if they have findings.
 var bannerKinds = []string{"/nodes", "/pods", "apps/deployments", "batch/jobs", "/persistentvolumeclaims"}
 
-func (p *Page) findFailures(ctx context.Context, s *state, pods []sqlstore.KV) (err error) {
-	s.Failing = []failingKind{}
+func (f findings) bannerKinds() (kinds []bannerKind) {
 	for _, name := range bannerKinds {
 		group, resource, _ := strings.Cut(name, "/")
 		t, _ := tables.For(group, resource)
+		kinds = append(kinds, bannerKind{t.Name, strings.TrimSuffix(t.Name, "s"), t.Prefix})
+	}
+	for _, k := range f.kinds {
+		if !slices.ContainsFunc(kinds, func(listed bannerKind) bool { return listed.name == k.name }) {
+			kinds = append(kinds, k)
+		}
+	}
+	return kinds
+}
+
+func (p *Page) findFailures(ctx context.Context, s *state, pods []sqlstore.KV) (err error) {
+	s.Failing = []failingKind{}
+	s.Diagnosed = s.found.revision
+	for _, k := range s.found.bannerKinds() {
 		rows := pods
-		if t.Prefix != podsPrefix {
-			if rows, err = p.living(ctx, t.Prefix, s.Revision); err != nil {
+		if k.prefix != podsPrefix {
+			if rows, err = p.living(ctx, k.prefix, s.Revision); err != nil {
 				return err
 			}
 		}
@@ -109,9 +127,9 @@ func (p *Page) findFailures(ctx context.Context, s *state, pods []sqlstore.KV) (
 		if err != nil {
 			return err
 		}
-		f := failingKind{Kind: t.Name}
+		f := failingKind{Kind: k.name, Singular: k.singular}
 		for _, kv := range rows {
-			if reason := summaries[kv.ID].failure.at(s.At); reason != "" {
+			if reason := s.found.failure(kv.Key, summaries[kv.ID]); reason != "" {
 				if f.Count++; f.Count == 1 {
 					f.ID = kv.ID
 					f.Name = path.Base(kv.Key)

@@ -64,7 +64,7 @@ func (p *Page) table(ctx context.Context, s *state, t tables.Table, all []sqlsto
 	if err != nil {
 		return err
 	}
-	if rows, err = p.filter(ctx, t, rows, summaries, want.filter, s.At); err != nil {
+	if rows, err = p.filter(ctx, s, t, rows, summaries, want.filter); err != nil {
 		return err
 	}
 	var columns []cellFunc
@@ -78,7 +78,7 @@ func (p *Page) table(ctx context.Context, s *state, t tables.Table, all []sqlsto
 		sortRows(rows, func(kv sqlstore.KV) any { return columns[i](kv, texts[kv.ID]) }, s.At, descending)
 		s.Sort = want.sort
 	} else {
-		rows = failingFirst(rows, func(kv sqlstore.KV) bool { return summaries[kv.ID].failure.at(s.At) != "" })
+		rows = failingFirst(rows, func(kv sqlstore.KV) bool { return s.found.failure(kv.Key, summaries[kv.ID]) != "" })
 	}
 
 	rows = s.paginate(rows, want)
@@ -88,7 +88,7 @@ func (p *Page) table(ctx context.Context, s *state, t tables.Table, all []sqlsto
 	}
 	s.Rows = make([]cells, len(rows))
 	for i, kv := range rows {
-		s.Rows[i] = cells{ID: kv.ID, Lane: summaries[kv.ID].lane, Failure: summaries[kv.ID].failure.at(s.At)}
+		s.Rows[i] = cells{ID: kv.ID, Lane: summaries[kv.ID].lane, Failure: s.found.failure(kv.Key, summaries[kv.ID])}
 		for _, cell := range columns {
 			s.Rows[i].Cells = append(s.Rows[i].Cells, cell(kv, texts[kv.ID]))
 		}
@@ -123,7 +123,7 @@ func tableColumns(
 		heads = append(heads, strings.ToUpper(c.Name))
 		columns = append(columns, func(kv sqlstore.KV, texts []string) any {
 			switch summary := summaries[kv.ID]; {
-			case summary.failure.reason == unreadable:
+			case summary.failure == unreadable:
 				return unreadableCell(c.Name, kv.Key)
 			case c.SQL == "age" && summary.created != 0 && !t.IsCustom:
 				return summary.created
@@ -169,15 +169,15 @@ func failingFirst[T any](items []T, fails func(T) bool) []T {
 
 // filter keeps the rows that have every word in their namespace, their failure or a column of kubectl get -o wide.
 func (p *Page) filter(
-	ctx context.Context, t tables.Table, rows []sqlstore.KV, summaries map[int64]summary, filter string, now int64,
+	ctx context.Context, s *state, t tables.Table, rows []sqlstore.KV, summaries map[int64]summary, filter string,
 ) ([]sqlstore.KV, error) {
 	words := strings.Fields(strings.ToLower(filter))
 	if len(words) == 0 {
 		return rows, nil
 	}
-	texts, err := p.render(ctx, t, rows, now)
+	texts, err := p.render(ctx, t, rows, s.At)
 	return slices.DeleteFunc(rows, func(kv sqlstore.KV) bool {
-		searched := append(texts[kv.ID], namespaceOf(kv.Key, t), summaries[kv.ID].failure.at(now))
+		searched := append(texts[kv.ID], namespaceOf(kv.Key, t), s.found.failure(kv.Key, summaries[kv.ID]))
 		line := strings.ToLower(strings.Join(searched, " "))
 		return slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(line, word) })
 	}), err

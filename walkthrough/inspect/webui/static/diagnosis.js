@@ -23,14 +23,11 @@ function findingLine({ row, revision }, { label, text }) {
   return `${label && `<dt>${esc(label)}</dt>`}<dd>${content}</dd>`;
 }
 
-/**
- * @param {Diagnosis} diagnosis
- * @param {boolean} wasRequested Whether to say so if nothing was found.
- */
-function diagnosisSection({ findings, notes = [] }, wasRequested) {
+/** @param {Diagnosis} diagnosis */
+function diagnosisSection({ findings, notes = [] }) {
   const blocks = findings.map(finding => `<article><h4>${esc(finding.title)}</h4>`
     + `<dl>${finding.lines.map(line => findingLine(finding, line)).join('')}</dl></article>`);
-  const verdict = wasRequested ? '<p class="soft">No rule finds a problem at this revision.</p>' : '';
+  const verdict = '<p class="soft">No rule finds a problem at this revision.</p>';
   const remarks = notes.map(({ topic, lines }) => `<p class="soft">${esc(topic)}: ${esc(lines.join('; '))}</p>`);
   return (blocks.join('') || verdict) + remarks.join('');
 }

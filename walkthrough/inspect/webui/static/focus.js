@@ -4,7 +4,7 @@
 
 /** @param {Element} region */
 const itemsOf = region =>
-  [...region.querySelectorAll('button')].filter(b => !b.matches('.future, :disabled, [hidden]'));
+  [...region.querySelectorAll('button')].filter(b => !b.matches(':root:not(.open) .future, :disabled, [hidden]'));
 
 /**
  * Identifies an item across redraws.

@@ -1,5 +1,5 @@
 // Helpers that turn values into HTML. The scripts share one scope, so that a saved page can inline them in order.
-/* exported element, write, esc, shellWord, num, age, hue */
+/* exported element, write, esc, sentence, shellWord, num, age, hue */
 'use strict';
 
 /**
@@ -31,6 +31,12 @@ function write(target, html) {
 
 /** @param {string | number} text */
 const esc = text => String(text).replace(/[&<>"]/g, c => `&#${c.charCodeAt(0)};`);
+
+/**
+ * Capitalizes a message of the server's.
+ * @param {string} text
+ */
+const sentence = text => text.charAt(0).toUpperCase() + text.slice(1);
 
 /**
  * Quotes an argument so that neither sh nor PowerShell runs a part of it. PowerShell also accepts curly quotes.

@@ -4,17 +4,16 @@
 
 /**
  * Writes the headline.
- * @param {{ at: number, failing: FailingKind[], unchecked?: string[] }} state
+ * @param {{ at: number, failing: FailingKind[], unchecked?: string[], diagnosed: number }} state
  */
-function drawImport({ at, failing, unchecked }) {
+function drawImport({ at, failing, unchecked, diagnosed }) {
   const total = failing.reduce((sum, { count }) => sum + count, 0);
-  const title = total ? `${num(total)} ${total === 1 ? 'object is' : 'objects are'} failing.` : 'No failures found.';
+  const none = diagnosed ? 'No failures found.' : 'No status reports an error.';
+  const title = total ? `${num(total)} ${total === 1 ? 'object is' : 'objects are'} failing.` : none;
   const date = new Date(at * 1000).toISOString().slice(0, 16).replace('T', ' ');
   write(element('#title', HTMLElement), title);
-  const checked = unchecked
-    ? `It may lack ${unchecked.join(', ')}, so failures there may not show.`
-    : 'Nodes, pods, Deployments, Jobs and claims were checked.';
-  element('#sentence', HTMLElement).textContent = `A read-only import, as of ${date} UTC. ${checked}`
+  const lack = unchecked ? ` It may lack ${unchecked.join(', ')}, so failures there may not show.` : '';
+  element('#sentence', HTMLElement).textContent = `A read-only import, as of ${date} UTC.${lack}`
     + (total ? ' Select a row for its details.' : '');
   document.title = `kuberow: ${title}`;
 }
@@ -25,7 +24,7 @@ function drawImport({ at, failing, unchecked }) {
  */
 function drawNotices(notices = []) {
   const line = element('#notices', HTMLElement);
-  const text = notices.map(notice => `${notice.charAt(0).toUpperCase()}${notice.slice(1)}.`).join(' ');
+  const text = notices.map(notice => `${sentence(notice)}.`).join(' ');
   line.hidden = !text;
   if (line.textContent !== text) line.textContent = text;
 }

@@ -13,7 +13,7 @@ function hear(told) {
   $('[data-jump=raft]').hidden = logs.lanes.length < 2;
   redraw($('#logs'), lanes);
   showStatus();
-  if ('waits' in $('#row').dataset) { delete $('#row').dataset.key; panel(); }
+  if (view.entry && details.value?.waits) { details.expire(); panel(); }
 }
 
 // An entry that only says that somebody lives is a tick, where all members have the same.

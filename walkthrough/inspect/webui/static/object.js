@@ -32,12 +32,13 @@ function yamlTab({ yaml }) {
 
 /**
  * @param {StoredObject} object
- * @param {number} selected The id of the row that the panel shows.
+ * @param {number} selected The id of the row that the panel shows, or 0 if the object does not exist yet.
  */
 function historyTab({ history, more }, selected) {
   const items = history.map(({ id, revision, did, by, lane }) => `<li style="--c:${hue(lane)}">`
     + `<button data-key="${id}" data-row="${id}" data-tab="cause" aria-current="${id === selected}">`
-    + `<span class="soft">${revision}</span> ${did} by ${esc(by)}</button></li>`);
+    + `<span class="soft">${revision}</span> ${did} by ${esc(by)}`
+    + `${id > selected ? ' <span class="soft">(later)</span>' : ''}</button></li>`);
   return `<ol>${items.join('')}</ol>${more ? '<p class="soft">Run kuberow history for older changes.</p>' : ''}`;
 }
 
@@ -46,6 +47,6 @@ function logsTab(logs) {
   const sections = logs.map(({ container, previous, text, error }) =>
     `<h2>${esc(container)}${previous ? ', before its last restart' : ''}</h2>`
     + (text ? `<pre>${esc(text)}</pre>` : `<p>${esc(error || 'The log is empty.')}</p>`));
-  return '<p class="soft">The latest lines, wherever the timeline is. Select Logs again to refresh.</p>'
+  return '<p class="soft">The latest lines. Select Logs again to refresh.</p>'
     + (sections.join('') || '<p>No container has started.</p>');
 }

@@ -18,38 +18,45 @@ const resized = () => measure() && requestAnimationFrame(show);
 
 const feed = { first: 1, last: 0, marks: '', commands: [] };   // how far the cluster is; a mark for each revision
 const ripples = new Map();                                     // by the first revision of their command
+const outdated = new Set();                                    // the ripples that grew while one was loading
 let state = null;                                              // the cluster at a revision
 let connected = true, refusal = '';                            // see PageStatus
 const view = { at: null, row: null, other: null, entry: null, kind: 'pods', namespace: null, filter: null, page: null, rows: null, sort: null, tab: null, sql: null };
 const query = values => new URLSearchParams(Object.entries(values).filter(([, value]) => value));
 
 async function ask(path) {
-  if (saved) return recall(path);
-  const answer = await whileLoading(fetch(path));
-  if (!answer.ok) throw new Error(await answer.text());
-  return answer.json();
+  return saved ? recall(path) : (await whileLoading(request(path))).json();
 }
 function recall(path) {
   const [what, query] = path.split('?'), q = new URLSearchParams(query), n = k => +q.get(k);
   const state = kind => saved.states[kind].findLast(s => s.revision <= n('at')) || saved.states[kind][0];
   if (what === 'state' && !Object.hasOwn(saved.states, q.get('kind'))) throw new Error('unknown resource type');
   const history = () => Object.values(saved.rows).filter(r => r.object === saved.rows[n('id')].object).reverse();
+  const isCurrent = r => r.revision <= n('at') && n('at') < (saved.until[r.id] ?? Infinity);
   const failing = () => Object.keys(saved.states).map(state).sort((a, b) => b.revision - a.revision)[0].failing;
   const found = what === 'ripple' ? saved.ripples[n('origin')] : what === 'row' ? !q.has('beside') && saved.rows[n('id')]
     : what === 'object' ? saved.yaml[n('id')] && { yaml: saved.yaml[n('id')], history: history() }
+    : what === 'version' ? saved.rows[n('id')] && { asked: n('id'), written: saved.rows[n('id')].revision, id: history().find(isCurrent)?.id ?? 0 }
     : { ...state(q.get('kind')), kinds: Object.keys(saved.states), failing: failing(), revision: n('at'), nodes: state('pods').nodes, each: state('pods').each, log: state('pods').log };
   if (!found) throw new Error('Not included in this saved page.');
   return found;
 }
 
-// One question of a sort is under way at a time. Of those that come meanwhile the newest is asked next.
-const asked = {};
-async function want(sort, path, take) {
-  if (asked[sort]) { asked[sort].next = [path, take]; return; }
-  const mine = asked[sort] = {}, [answer, error] = await ask(path).then(a => [a], e => [null, e]);
-  delete asked[sort];
-  take(answer, error);
-  if (mine.next) want(sort, ...mine.next);
+// What the panes show. Each loads for the view that show() last saw.
+const pictures = new Latest(loadRipple, show), states = new Latest(askAtRevision, takeState), versions = new Latest(askAtRevision, takeVersion);
+const details = new Latest(loadPanel, show), diagnoses = new Latest(loadDiagnosis, show);
+const findings = new Findings(revision => { if (revision !== state?.diagnosed) states.expire(); show(); });
+
+let compacted = 0;   // the newest revision that is gone, by the feed or, if no write has followed, by a response
+function askAtRevision(path) {
+  return ask(path).catch(error => {
+    if (error.status === 410) compacted = Math.max(compacted, +new URLSearchParams(path.split('?')[1]).get('at'));
+    throw error;
+  });
+}
+function whyMissing(at) {
+  if (saved) return at < feed.first || at > feed.last ? `This saved page does not include revision ${at}.` : '';
+  return at > feed.last ? `Revision ${at} does not exist yet.` : view.at && at <= compacted ? `Revision ${at} has been compacted.` : '';
 }
 
 function follow() {
@@ -57,7 +64,13 @@ function follow() {
   const source = new EventSource('feed');
   source.onmessage = e => { connected = true; grow(JSON.parse(e.data)); };
   source.addEventListener('logs', e => hear(JSON.parse(e.data)));
-  source.onopen = () => { connected = true; refusal = ''; show(); };
+  source.onopen = () => {
+    connected = true;
+    refusal = '';
+    for (const pane of [pictures, states, versions, details, diagnoses]) if (pane.error) pane.expire();
+    if (findings.error) findings.reset();
+    show();
+  };
   source.onerror = async () => {
     connected = false;
     show();
@@ -76,34 +89,30 @@ function grow(c) {
   }
   feed.written = c.written;
   feed.server = c.server;
+  compacted = (c.compact ?? 0) - 1;
   if (c.whole) { Object.assign(feed, c, { commands: c.commands || [] }); ripples.clear(); $('#sql').hidden = $('[data-jump=sql]').hidden = !c.asks; }
   else { feed.marks += c.marks; feed.last = c.last; feed.commands.push(...c.commands || []); }
-  for (const o of c.origins || []) if (ripples.has(o)) ripples.get(o).old = true;
+  for (const o of c.origins || []) { outdated.add(o); if (ripples.has(o)) ripples.get(o).old = true; }
   for (const r of ripples.values()) if (r.aftermath && r.who.length === 1) r.old = true;   // the retry joins another ripple
   drawn.strip = null;
-  if (!opened) { opened = true; read(); if (!calm && feed.server !== 'stopped' && !location.hash && feed.commands.length) return load(feed.commands.at(-1).revision, () => { show(); play(); }); }
+  if (!opened) { opened = true; read(); replays = !calm && feed.server !== 'stopped' && !location.hash && feed.commands.length > 0; }
   show();
 }
-let opened = false;
+let opened = false, replays = false;   // the page opens by replaying the last command
 
-function load(origin, then) {
-  want('ripple', `ripple?origin=${origin}`, (r, error) => {
-    if (!r) {
-      $('#sentence').textContent = `The command's writes did not load: ${error.message}`;
-      return;
-    }
-    r = { ...r };
-    for (const k of ['revisions', 'ids', 'times']) { let sum = 0; r[k] = r[k].map(more => sum += more); }
-    // what a moment shows is then found without going through all rows
-    r.mine = []; r.first = []; r.lineAt = [];
-    let latest = 0;
-    r.latest = r.times.map(time => latest = Math.max(latest, time));
-    r.writers.forEach((w, n) => { r.first[w] ??= n; if (r.who[w] === 'you') r.mine.push(n); });
-    for (const l of r.lines) for (const n of [...l.rows, ...l.more]) r.lineAt[n] ??= l;
-    ripples.set(origin, r);
-    if (ripples.size > 30) ripples.delete(ripples.keys().next().value);
-    then();
-  });
+async function loadRipple(origin) {
+  outdated.clear();
+  const r = { ...await ask(`ripple?origin=${origin}`) };
+  r.old = outdated.has(r.origin);
+  for (const k of ['revisions', 'ids', 'times']) { let sum = 0; r[k] = r[k].map(more => sum += more); }
+  // what a moment shows is then found without going through all rows
+  r.mine = []; r.first = []; r.lineAt = [];
+  let latest = 0;
+  r.latest = r.times.map(time => latest = Math.max(latest, time));
+  r.writers.forEach((w, n) => { r.first[w] ??= n; if (r.who[w] === 'you') r.mine.push(n); });
+  for (const l of r.lines) for (const n of [...l.rows, ...l.more]) r.lineAt[n] ??= l;
+  ripples.set(r.origin, r);
+  if (ripples.size > 30) ripples.delete(ripples.keys().next().value);
 }
 const upTo = (list, at) => { let a = 0, b = list.length; while (a < b) { const m = a + b >> 1; if (list[m] <= at) a = m + 1; else b = m; } return a; };
 const commandOf = at => feed.commands.findLast(c => c.revision <= at);
@@ -220,7 +229,7 @@ function paint(at) {
   const r = drawn.ripple;
   // a long ripple grows as it is told; a short one has its room from the start, so that nothing below it moves
   const tall = Math.max(0, ...r.lines.filter(l => r.revisions[l.rows[0]] <= at).map(l => l.y + Math.max(44, l.height / 2 + 8)));
-  $('#lanes').style.height = Math.max(tall, Math.min(drawn.height, sizes.height - 480)) + 'px';
+  $('#lanes').style.height = Math.max(tall, opens() ? drawn.height : Math.min(drawn.height, sizes.height - 480)) + 'px';
   const rows = upTo(r.revisions, at), parts = drawn.parts ||= Map.groupBy(document.querySelectorAll('#lanes [data-line]'), e => +e.dataset.line);
   const slotEnds = new Map();
   for (const l of r.lines) {
@@ -262,7 +271,7 @@ function shelves() {
 function raft() {
   const { index, term, lanes } = state.log, n = Math.min(lanes?.length || 0, Math.max(0, sizes.raft / 7 - 4 | 0));
   $('#raft div').innerHTML = !n ? '' : `<p><svg height="16" width="${n * 7}">${lanes.slice(-n).map((l, i) => `<path d="M${i * 7 + 2} 14V${l ? 2 : 10}" stroke="${l ? hue(l) : 'var(--line)'}"/>`).join('')}</svg></p>`;
-  $('#raft small').textContent = `Entry ${index}, term ${term}, committed.`;
+  $('#raft small').textContent = term ? `Entry ${index}, term ${term}, committed.` : `Entry ${index}, committed. The log no longer has its term.`;
 }
 
 // ---- 4. time: one tick a revision; every command gets room, however much it caused
@@ -316,47 +325,86 @@ const lineOf = id => { const r = drawn.ripple, n = r && id ? upTo(r.ids, id) - 1
 
 const TABS = { yaml: yamlTab, history: historyTab, logs: logsTab };
 const opens = () => !!(view.row || view.entry);
-function panel() {
-  const el = $('#row'), [index, term] = view.entry?.split('-') || [];
-  const key = view.entry ? `entry?index=${index}&term=${term}` : `row?id=${view.row}` + (view.other ? `&beside=${view.other}` : '');
+const CLOSE = '<button class="close" data-close aria-label="close">×</button>';
+
+// The panel shows an object, so view.row moves on to the row that the object has at the selected revision.
+function takeVersion() {
+  const { asked, id } = versions.value ?? {};
+  if (id && asked === view.row) view.row = id;
+  if (!playing) steps.amend(hash());
+  show();
+}
+function panel(at) {
+  const el = $('#row'), fill = html => redraw(el, () => write(el, html)), failure = error => `${CLOSE}<p>${esc(sentence(error.message))}</p>`;
   if (!opens()) leavePanel();
   el.hidden = !opens();
-  if (!opens() || el.dataset.key === key + view.tab) return;
-  const wanted = el.dataset.key = key + view.tab, fill = html => el.dataset.key === wanted && redraw(el, () => { el.innerHTML = html; });
-  want('row', key, async (d, e) => {
-    el.toggleAttribute('data-waits', d?.state === 'waiting');
-    if (e) return fill(`<button class="close" data-close aria-label="close">×</button><p>${esc(e.message)}</p>`);
-    if (index) return fill(entry(d));
-    const tab = view.other || view.tab === 'logs' && !d.logs ? 'cause' : view.tab || 'cause';
-    const content = tab !== 'cause' && await ask(`${tab === 'logs' ? 'podlogs' : 'object'}?id=${d.id}`)
-      .then(found => TABS[tab](found, d.id), error => `<p>${esc(error.message)}</p>`);
-    const line = lineOf(d.id), mates = line ? [...line.rows, ...line.more].map(n => drawn.ripple.ids[n]) : [d.id], i = mates.indexOf(d.id);
-    const [resource, ...name] = d.object.split('/'), what = shellWord(`${resource}/${name.at(-1)}`) + (name.length > 1 && name[0] !== 'default' ? ` -n ${shellWord(name[0])}` : '');
-    fill(`<button class="close" data-close aria-label="close">×</button>
-      <p class="soft">revision ${d.revision}${mates.length > 1 ? ` <span class="pager"><button data-row="${mates.at(i - 1)}" aria-label="previous">‹</button> ${i + 1} of ${mates.length} <button data-row="${mates[(i + 1) % mates.length]}" aria-label="next">›</button></span>` : ''}</p>
-      <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>${tabBar(tab, d.logs)}`
-      + (content ? content : view.other ? `<h2>${d.uncompared ? 'Fields (other row compacted)' : 'Compared with another row'}</h2>${folded(changes(d.fields), 24)}` : `<div id="diagnosis"></div>
-      ${causeLists(d)}
-      ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
-      <h2>${d.uncompared ? 'Fields (earlier version compacted)' : ['created', 'imported'].includes(d.did) ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
-      ${folded(changes(d.fields))}
-      <h2>View in a terminal</h2>
-      ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
-      ${commandAt(d.did === 'deleted' ? d.revision - 1 : d.revision, `kubectl get ${what} -o yaml`)}`));
-    diagnose();
-  });
+  if (!opens()) { details.expire(); return write(el, ''); }
+  let key = JSON.stringify({ entry: view.entry });
+  if (!view.entry) {
+    const path = `version?id=${view.row}&at=${at}`, version = versions.value;
+    versions.follow(path);
+    if (versions.error && versions.key === path) return fill(failure(versions.error));
+    if (!version || (version.id || version.asked) !== view.row) return;
+    key = JSON.stringify({ row: view.row, other: view.other, tab: view.tab, absent: !version.id, past: view.tab === 'logs' && at < feed.last });
+  }
+  details.follow(key);
+  // On a busy cluster, the object may have changed again by the time that its row arrives.
+  const isSameObject = versions.value && details.value?.id === versions.value.asked;
+  if (details.key !== key && !isSameObject) return;
+  fill(details.error ? failure(details.error) : details.value.html);
+  diagnose();
+}
+async function loadPanel(key) {
+  const { entry: position, row, other, tab: selected, absent, past } = JSON.parse(key);
+  if (position) {
+    const [index, term] = position.split('-'), d = await ask(`entry?${query({ index, term })}`);
+    return { html: entry(d), waits: d.state === 'waiting' };
+  }
+  const d = await ask(`row?${query({ id: row, beside: other })}`), tab = other || selected === 'logs' && !d.logs ? 'cause' : selected || 'cause';
+  const notice = tab === 'history' ? '' : absent ? saved ? 'This saved page does not include the object at this revision.' : 'The object does not exist at this revision.'
+    : tab === 'yaml' && d.did === 'deleted' ? 'The object does not exist at this revision. Cause has its last fields.'
+    : tab === 'logs' && past ? 'Logs have no history. Go to the latest revision to see them.' : '';
+  const content = notice ? `<p>${notice}</p>` : tab !== 'cause' && await ask(`${tab === 'logs' ? 'podlogs' : 'object'}?id=${d.id}`)
+    .then(found => TABS[tab](found, absent ? 0 : d.id), error => `<p>${esc(sentence(error.message))}</p>`);
+  const line = !absent && lineOf(d.id), mates = line ? [...line.rows, ...line.more].map(n => drawn.ripple.ids[n]) : [d.id], i = mates.indexOf(d.id);
+  const [resource, ...name] = d.object.split('/'), what = shellWord(`${resource}/${name.at(-1)}`) + (name.length > 1 && name[0] !== 'default' ? ` -n ${shellWord(name[0])}` : '');
+  const html = `${CLOSE}
+    <p class="soft">${absent ? '&nbsp;' : `${d.did === 'deleted' ? 'deleted' : 'written'} at revision ${d.revision}`}${mates.length > 1 ? ` <span class="pager"><button data-key="previous" data-row="${mates.at(i - 1)}" aria-label="previous">‹</button> ${i + 1} of ${mates.length} <button data-key="next" data-row="${mates[(i + 1) % mates.length]}" aria-label="next">›</button></span>` : ''}</p>
+    <h3>${esc(d.kind)} <span>${esc(name.at(-1))}</span></h3>${tabBar(tab, d.logs)}`
+    + (content ? content : other ? `<h2>${d.uncompared ? 'Fields (other row compacted)' : 'Compared with another row'}</h2>${folded(changes(d.fields), 24)}` : `${d.did === 'deleted' ? '' : '<div id="diagnosis"></div>'}
+    ${causeLists(d)}
+    ${d.message ? `<blockquote>${esc(d.message)}</blockquote>` : ''}
+    <h2>${d.uncompared ? 'Fields (earlier version compacted)' : ['created', 'imported'].includes(d.did) ? 'Fields' : d.did === 'deleted' ? 'Deleted fields' : 'Changed fields'}</h2>
+    ${folded(changes(d.fields))}
+    <h2>View in a terminal</h2>
+    ${copy('sqlite3', `SELECT json(value) FROM kv WHERE id = ${d.id}`)}
+    ${commandAt(d.did === 'deleted' ? d.revision - 1 : d.revision, `kubectl get ${what} -o yaml`)}`);
+  return { html, id: d.id, object: d.object };
 }
 
-// The present is diagnosed when the panel opens. The past takes a copy of the database, so it waits for a click.
-function diagnose(requested = false) {
-  const el = $('#diagnosis'), path = `diagnosis?${query({ id: view.row, at: view.at })}`;
-  if (!el || saved || el.dataset.path === path && !requested) return;
-  el.dataset.path = path;
-  const waits = view.at && !requested;
-  el.innerHTML = waits && feed.asks ? `<button id="diagnose">Diagnose at revision ${view.at}</button>` : '';
-  if (!waits) want('diagnosis', path, (found, error) => {
-    if (el.dataset.path === path) el.innerHTML = error ? `<p>${esc(error.message)}</p>` : diagnosisSection(found, requested);
-  });
+// The object is diagnosed whenever the cluster was, so the server's pace holds for both.
+function diagnose() {
+  const el = $('#diagnosis');
+  if (saved || !el?.checkVisibility()) return;
+  const subject = `${details.value.object}\n${view.at}\n`;
+  if (!view.at || state?.diagnosed === view.at) diagnoses.follow(subject + state?.diagnosed);
+  redraw($('#row'), () => write(el, !diagnoses.key.startsWith(subject) ? `<p class="soft">${esc(whyUndiagnosed() || 'Diagnosing…')}</p>`
+    : diagnoses.error ? `<p>${esc(sentence(diagnoses.error.message))}</p>` : diagnosisSection(diagnoses.value)));
+}
+async function loadDiagnosis() {
+  return (await request(`diagnosis?${query({ id: details.value.id, at: view.at })}`)).json();
+}
+function whyUndiagnosed() {
+  if (saved) return 'This saved page has no diagnosis of this revision.';
+  if (view.at && !feed.asks) return "Only the cluster's owner can diagnose an earlier revision.";
+  return findings.error && `The diagnosis failed: ${findings.error.replace(/[^.?]$/, '$&.')}`;
+}
+
+// Selecting a write that has been replaced, or is still to come, moves the timeline to it.
+async function selectWrite(id, change) {
+  pause();
+  const version = await ask(`version?id=${id}&at=${view.at ?? feed.last}`).catch(() => null);
+  go({ ...change, row: id, other: null, ...version && version.id !== id && { at: version.written } });
 }
 
 // kuberow at needs a data directory, which a snapshot or submission lacks.
@@ -375,7 +423,9 @@ function show() {
   showStatus();
   if (!feed.last) return;
   $('main').classList.remove('starting');
-  const at = view.at ?? feed.last, command = commandOf(at), past = at < feed.last && !playing;
+  const at = view.at ?? feed.last, command = commandOf(at), past = at < feed.last && !playing, missing = whyMissing(at);
+  document.documentElement.classList.toggle('missing', !!missing);
+  write($('#missing'), missing);
   document.documentElement.classList.toggle('past', past);
   if (!sizes.window || document.documentElement.classList.contains('open') !== opens()) { document.documentElement.classList.toggle('open', opens()); measure(); }
   document.documentElement.classList.toggle('then', at < feed.last);
@@ -390,23 +440,35 @@ function show() {
   $('#head')?.setAttribute('transform', `translate(${xOf(at)})`);
   $('#after')?.setAttribute('x', xOf(at) + 1); $('#after')?.setAttribute('width', Math.max(0, sizes.time - xOf(at)));
   document.querySelectorAll('#time text').forEach(e => e.classList.toggle('on', +e.dataset.from === command?.revision));
-  Object.entries({ 'aria-valuemin': feed.first, 'aria-valuemax': feed.last, 'aria-valuenow': at }).forEach(([k, v]) => $('#time').setAttribute(k, v));
-  const r = command && ripples.get(command.revision);
-  if (command && (!r || r.old)) load(command.revision, show);
-  redraw($('#ripple'), () => command ? r && tell(r, at) : nothing());
+  Object.entries({ 'aria-valuemin': feed.first, 'aria-valuemax': feed.last, 'aria-valuenow': Math.max(feed.first, Math.min(feed.last, at)) }).forEach(([k, v]) => $('#time').setAttribute(k, v));
+  const lacksFindings = !!state && state.diagnosed < state.revision && (!view.at || state.revision === at);
+  findings.follow(view.at, lacksFindings && !missing && !playing && !saved && connected && (!view.at || feed.asks));
+  if (missing) { document.title = `kuberow: ${missing}`; return; }
+  showRipple(command, at);
   if (state && drawn.wide !== sizes.window) cluster();
-  const path = `state?${query({ at, kind: view.kind, namespace: view.namespace, filter: view.filter, page: view.page, rows: view.rows, sort: view.sort })}`;
-  if (state?.path !== path) want('state', path, (s, error) => {
-    if (!s) return view.kind !== 'pods' && /unknown resource/.test(error.message) ? go({ kind: 'pods' }) : fillTable('', esc(error.message), '');
-    const opening = !state && feed.imported && !location.hash;
-    state = { ...s, path, got: performance.now() };
-    if (opening && s.failing.length && s.failing.every(f => f.kind !== 'pods')) return go({ kind: s.failing[0].kind });
-    cluster();
-  });
+  states.follow(`state?${query({ at, live: !view.at, kind: view.kind, namespace: view.namespace, filter: view.filter, page: view.page, rows: view.rows, sort: view.sort })}`);
+  write($('#diagnosed'), !state ? '' : state.diagnosed ? `Diagnosed at revision ${state.diagnosed}.`
+    : `${esc(whyUndiagnosed() || 'Not diagnosed yet.')} Only errors in a status are red.`);
   if (!saved) redraw($('#logs'), lanes);
   if (feed.asks && !playing) sqlBox.follow(view.sql || '', at, at === feed.last);
-  panel();
-  if (opens()) diagnose();
+  panel(at);
+}
+function showRipple(command, at) {
+  const r = command && ripples.get(command.revision), origin = String(command?.revision), failed = pictures.key === origin && pictures.error;
+  if (command && (!r || r.old) && !failed) pictures.expire();
+  if (command && (!r || r.old)) pictures.follow(origin);
+  redraw($('#ripple'), () => !command ? nothing() : r ? tell(r, at) : failed && unloaded(command, failed));
+  if (replays && r) { replays = false; play(); }
+}
+function takeState() {
+  const { value, error, key } = states;
+  if (error && view.kind !== 'pods' && /unknown resource/.test(error.message) && new URLSearchParams(key.split('?')[1]).get('kind') === view.kind) return redirect({ kind: 'pods' });
+  const opening = !state && feed.imported && !location.hash;
+  if (value) state = { ...value, got: performance.now() };
+  else if (state?.revision !== (view.at ?? feed.last)) state = null; // it would pass for that of the selected revision
+  if (opening && value?.failing.length && value.failing.every(f => f.kind !== 'pods')) return redirect({ kind: value.failing[0].kind });
+  cluster();
+  show();
 }
 function showStatus() {
   const othersRun = !saved && logs.lanes.some(lane => !lane.silent && !lane.unknown);
@@ -414,16 +476,28 @@ function showStatus() {
 }
 function cluster() {
   drawn.wide = sizes.window;
+  document.documentElement.classList.toggle('unloaded', !state);
+  drawFailures(state?.failing ?? [], state?.kinds ?? []);
+  drawNotices(state?.notices);
+  if (states.error) fillTable('', esc(sentence(states.error.message)), '');
+  if (!state) return;
   redraw($('#nodes'), shelves);
-  drawFailures(state.failing);
-  drawNotices(state.notices);
   if (feed.imported && !commandOf(state.revision)) drawImport(state);
-  drawTable(state, view, state.at + (view.at || saved || feed.imported ? 0 : (performance.now() - state.got) / 1000 | 0), !!saved);
+  if (!states.error) drawTable(state, view, state.at + (view.at || saved || feed.imported ? 0 : (performance.now() - state.got) / 1000 | 0), !!saved);
   raft();
 }
-function nothing() {
+function clearLanes() {
   $('#lanes').innerHTML = ''; $('#lanes').style.height = 0;
   drawn = { upto: 0, strip: drawn.strip, wide: drawn.wide };
+}
+function unloaded(command, error) {
+  clearLanes();
+  write($('#title'), `<code>${esc(command.title)}</code>`);
+  $('#sentence').textContent = `The command's writes did not load: ${error.message}`;
+  write($('#query'), '');
+}
+function nothing() {
+  clearLanes();
   if (feed.imported) return;
   write($('#title'), 'No commands yet.');
   $('#sentence').textContent = 'Run a kubectl command to see every write it causes.';
@@ -444,18 +518,34 @@ function tell(r, at) {
   light(lineOf(view.row));
 }
 
-function go(change) {
+const steps = new Steps();
+function hash() {
+  const q = query({ ...view, kind: view.kind !== 'pods' && view.kind, namespace: view.namespace !== allNamespaces() && view.namespace });
+  if (view.namespace === '' && allNamespaces()) q.set('namespace', '');
+  return String(q);
+}
+const allNamespaces = () => feed.imported && !saved ? '*' : null;   // the default, for an import
+
+// A step of the user's, which Back undoes. See Steps for the gesture.
+function go(change, gesture) {
   Object.assign(view, 'row' in change && { entry: null }, change);
-  if (view.at >= feed.last) view.at = null;
+  if ('at' in change && view.at >= feed.last) view.at = null;
+  if (view.at) view.entry = null; // the members' logs have no history
   show();
-  if (!playing) history.replaceState(null, '', '#' + query({ ...view, kind: view.kind !== 'pods' && view.kind }));
+  if (!playing) steps.take(hash(), gesture);
+}
+function redirect(change) {
+  Object.assign(view, change);
+  show();
+  if (!playing) steps.amend(hash());
 }
 function read() {
-  const q = new URLSearchParams(location.hash.slice(1)), n = k => +q.get(k) || null;
-  Object.assign(view, { at: n('at') && Math.max(feed.first, Math.min(feed.last, n('at'))), row: n('row'), other: n('other'), entry: !saved && /^\d+-\d+$/.test(q.get('entry')) ? q.get('entry') : null,
+  const q = new URLSearchParams(location.hash.slice(1)), n = k => /^\d{1,15}$/.test(q.get(k)) && +q.get(k) || null;
+  Object.assign(view, { at: n('at'), row: n('row'), other: n('other'), entry: !saved && !n('at') && /^\d+-\d+$/.test(q.get('entry')) ? q.get('entry') : null,
     kind: q.get('kind') || 'pods', filter: q.get('filter'), page: n('page'), rows: n('rows'), sort: q.get('sort'),
-    namespace: q.get('namespace') ?? (feed.imported && !saved ? '*' : null),
+    namespace: q.get('namespace') ?? allNamespaces(),
     tab: Object.hasOwn(TABS, q.get('tab')) ? q.get('tab') : null, sql: q.get('sql') });
+  steps.arrive(hash());
 }
 
 // Light falls on one line, its causes up to you, and all that came of it.
@@ -473,11 +563,10 @@ function light(line) {
 }
 
 // Again, slowly: a moment for each new line, less for what joins one.
-function play(end) {
-  cancelAnimationFrame(playing);
-  if (playing || end) { playing = 0; return go({}); }
+function play() {
+  if (playing) { pause(); return go({}); }
   const r = drawn.ripple, begin = performance.now(), firsts = new Set(r?.lines.map(l => l.rows[0]));
-  if (!r) return;
+  if (!r || whyMissing(view.at ?? feed.last)) return;
   let sum = 0;
   const when = r.ids.map((_, i) => sum += firsts.has(i) ? 1 : Math.min(.2, 8 / r.ids.length)), isLast = r.origin === feed.commands.at(-1).revision;
   const frame = t => {
@@ -489,25 +578,33 @@ function play(end) {
   };
   playing = requestAnimationFrame(frame);
 }
+function pause() {
+  cancelAnimationFrame(playing);
+  playing = 0;
+  replays = false;
+}
 
-document.addEventListener('click', e => {
-  const el = e.target.closest('[data-copy], [data-row], [data-line], [data-entry], [data-close], [data-tab], #live, #play, #diagnose, #theme'), d = el?.dataset;
+document.addEventListener('click', async e => {
+  const el = e.target.closest('[data-copy], [data-row], [data-line], [data-entry], [data-close], [data-tab], #live, #play'), d = el?.dataset;
   if (!el) return;
   const opener = (d.row || d.line || d.entry) && !el.closest('#row') && el.closest('[data-region]');
   if (opener) setTabStop(opener, d.line ? $(`.chip[data-line="${d.line}"]`) : el); // not every click gives it the focus
   if (d.copy) { navigator.clipboard?.writeText(d.copy); el.classList.add('copied'); setTimeout(() => el.classList.remove('copied'), 900); }
   else if (d.close !== undefined) go({ row: null, other: null });
-  else if (d.tab) { delete $('#row').dataset.key; go({ tab: d.tab === 'cause' ? null : d.tab, row: +d.row || view.row, other: null }); }
-  else if (d.entry) go({ row: null, other: null, entry: d.entry === view.entry ? null : d.entry });
+  else if (d.tab && d.row) await selectWrite(+d.row, { tab: null });
+  else if (d.tab) { details.expire(); go({ tab: d.tab === 'cause' ? null : d.tab, other: null }); }
+  else if (d.entry) go({ at: null, row: null, other: null, entry: d.entry === view.entry ? null : d.entry });
   else if (d.row || d.line) {
-    const r = drawn.ripple, rows = upTo(r?.revisions || [], view.at ?? feed.last), id = +d.row || r.ids[r.lines[d.line].rows.findLast(n => n < rows)];
-    go(e.shiftKey && view.row ? { other: id } : { row: id === view.row && d.line ? null : id, other: null });
-    if (!el.closest('#rows')) $('.chip[aria-pressed=true]')?.scrollIntoView({ block: 'nearest' }); // a long table keeps its place
+    const r = drawn.ripple, rows = upTo(r?.revisions || [], view.at ?? feed.last), own = d.line && r.lines[d.line].rows;
+    const id = +d.row || r.ids[own.findLast(n => n < rows) ?? own[0]], inTable = el.closest('#rows');
+    if (e.shiftKey && view.row) go({ other: id });
+    else if (id === view.row && d.line) go({ row: null, other: null });
+    else if (el.closest('#rows, #nodes, #failing')) go({ row: id, other: null }); // these list objects, not writes
+    else await selectWrite(id);
+    if (!inTable) $('.chip[aria-pressed=true]')?.scrollIntoView({ block: 'nearest' }); // a long table keeps its place
   }
-  else if (el.id === 'live') { play(true); go({ at: null }); }
-  else if (el.id === 'play') play();
-  else if (el.id === 'diagnose') diagnose(true);
-  else document.documentElement.style.colorScheme = (document.documentElement.style.colorScheme || (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light')) === 'dark' ? 'light' : 'dark';
+  else if (el.id === 'live') { pause(); go({ at: null }); }
+  else play();
   if (opener && opens()) enterPanel(opener);
 });
 const lightTarget = e => light(drawn.ripple?.lines[e.target.closest('[data-line]')?.dataset.line] || lineOf(view.row));
@@ -516,17 +613,18 @@ $('#lanes').addEventListener('focusin', e => e.target.matches(':focus-visible') 
 $('#lanes').addEventListener('mouseleave', () => light(lineOf(view.row)));
 watchTable(go);
 const sqlBox = new SQLBox(go);
-const drag = e => e.buttons && go({ at: revAt(e.clientX - $('#time').getBoundingClientRect().left) });
-$('#time').addEventListener('pointerdown', e => { if (playing) play(true); $('#time').setPointerCapture(e.pointerId); drag(e); });
+let press = 0;   // counts the presses of a key or the pointer; all that happens during one is one step
+const drag = e => e.buttons && go({ at: revAt(e.clientX - $('#time').getBoundingClientRect().left) }, press);
+$('#time').addEventListener('pointerdown', e => { pause(); press++; $('#time').setPointerCapture(e.pointerId); drag(e); });
 $('#time').addEventListener('pointermove', drag);
 $('#time').addEventListener('wheel', e => { e.preventDefault(); shown = Math.max(1, Math.min(Math.max(40, feed.commands.length), Math.round(shown * (e.deltaY > 0 ? 1.3 : .7)))); show(); }, { passive: false });
 
 document.addEventListener('keydown', e => {
   if (e.ctrlKey || e.metaKey || e.altKey || /SELECT|TEXTAREA|INPUT/.test(e.target.tagName)) return;
-  const at = view.at ?? feed.last, chips = [...document.querySelectorAll('.chip:not(.future)')], i = chips.indexOf(document.activeElement), now = feed.commands.findLastIndex(c => c.revision <= at);
+  const at = view.at ?? feed.last, chips = [...document.querySelectorAll('.chip:not(.future), .open .chip')], i = chips.indexOf(document.activeElement), now = feed.commands.findLastIndex(c => c.revision <= at);
   const keys = {
-    ArrowLeft: () => go({ at: e.shiftKey ? (feed.commands[now]?.revision ?? feed.first + 1) - 1 : Math.max(feed.first, at - 1) }),
-    ArrowRight: () => go({ at: e.shiftKey ? (feed.commands[now + 2]?.revision ?? feed.last + 1) - 1 : at + 1 }),
+    ArrowLeft: () => go({ at: Math.max(feed.first, (e.shiftKey ? feed.commands[now]?.revision ?? 0 : at) - 1) }, press),
+    ArrowRight: () => go({ at: e.shiftKey ? (feed.commands[now + 2]?.revision ?? feed.last + 1) - 1 : at + 1 }, press),
     ArrowDown: () => chips[Math.min(chips.length - 1, i + 1)]?.focus(), ArrowUp: () => chips[Math.max(0, i - 1)]?.focus(),
     ' ': () => play(), End: () => go({ at: null }), Home: () => go({ at: feed.commands[now]?.revision ?? feed.first }),
     Escape: () => opens() ? go({ row: null, other: null }) : go({ at: null }), t: () => $('#theme').click(),
@@ -534,16 +632,17 @@ document.addEventListener('keydown', e => {
   const scrollsPanel = e.target.id === 'row' && ['ArrowUp', 'ArrowDown', 'Home', 'End', ' '].includes(e.key);
   if (!keys[e.key] || scrollsPanel || (e.key === ' ' && e.target.tagName === 'BUTTON')) return;
   e.preventDefault();
-  if (playing && /Left|Right|Home|End/.test(e.key)) play(true); // or its next frame would undo the key
+  if (/Left|Right|Home|End/.test(e.key)) pause(); // or the replay's next frame would undo the key
+  if (!e.repeat) press++;
   keys[e.key]();
 });
 addEventListener('resize', resized);
 for (const id of ['#lanes', '#time', '#raft']) new ResizeObserver(resized).observe($(id));
-addEventListener('hashchange', () => { read(); show(); });
+addEventListener('hashchange', () => { pause(); read(); show(); });
 document.documentElement.classList.toggle('saved', !!saved);
 if (saved) {
   const time = new Date(saved.states.pods.at(-1).at * 1000).toLocaleString();
-  $('#omitted').textContent = `This is a saved page, as of ${time}. It has only the main kinds, and no logs, diagnosis or SQL.`
+  $('#omitted').textContent = `This is a saved page, as of ${time}. It has only the main kinds, and no logs, SQL or explanations from diagnose.`
     + (saved.omitted ? ` It also omits ${new Intl.ListFormat('en').format(saved.omitted)}.` : '');
   $('#omitted').hidden = false;
 }

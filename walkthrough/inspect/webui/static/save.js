@@ -7,10 +7,7 @@
 
   /** @returns {Promise<void>} */
   const download = async () => {
-    const response = await fetch('save').catch(() => {
-      throw new Error('cannot reach kuberow. Is it still running?');
-    });
-    if (!response.ok) throw new Error((await response.text()).replace(/^kuberow: /, ''));
+    const response = await request('save');
     const link = document.createElement('a');
     link.download = response.headers.get('Content-Disposition')?.match(/filename="(.+)"/)?.[1] ?? 'kuberow.html';
     link.href = URL.createObjectURL(await response.blob());

@@ -31,7 +31,6 @@ class SQLBox {
     }
     this.#output.addEventListener('click', ({ target }) => {
       if (!(target instanceof HTMLElement) || !target.dataset.sql) return;
-      history.pushState(null, '', location.href); // so that Back returns to the list
       this.#input.value = target.dataset.sql;
       element('#ask', HTMLElement).focus();
       submit();
@@ -87,9 +86,7 @@ class SQLBox {
    */
   async #post(query, format) {
     const at = this.#wanted.live ? '' : `&at=${this.#wanted.revision}`;
-    const response = await whileLoading(fetch(`sql?format=${format}${at}`, { method: 'POST', body: query }));
-    if (!response.ok) throw new Error(await response.text());
-    return response;
+    return whileLoading(request(`sql?format=${format}${at}`, { method: 'POST', body: query }));
   }
 
   async #run() {

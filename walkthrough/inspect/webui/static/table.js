@@ -4,7 +4,7 @@
 
 /**
  * @typedef {{ id: number, lane: string, cells: (string | number)[], failure?: string }} TableRow
- * @typedef {{ kind: string, count: number, id: number, name: string, reason: string }} FailingKind
+ * @typedef {{ kind: string, singular: string, count: number, id: number, name: string, reason: string }} FailingKind
  * @typedef {{ kind: string, namespace: string | null, filter: string | null, page: number | null,
  *   rows: number | null, sort: string | null }} TableView
  * @typedef {object} TableState One page of a table, as /state returns it.
@@ -119,21 +119,30 @@ function sizeButtons({ total, pageSize }) {
   return `<span>Rows per page: ${buttons.join(' ')}</span>`;
 }
 
-/** @param {FailingKind[]} failing */
-function drawFailures(failing) {
+/**
+ * @param {FailingKind[]} failing
+ * @param {string[]} kinds Those that have a table. A saved page lacks most.
+ */
+function drawFailures(failing, kinds) {
   const banner = element('#failing', HTMLElement);
-  redraw(banner, () => write(banner, failing.map(({ kind, count, id, name, reason }) => `<p>`
-    + `<button data-key="${kind}" data-kind="${kind}" data-jump="table">`
-    + `<b>${num(count)} failing ${count === 1 ? kind.slice(0, -1) : kind}:</b></button> `
-    + `<button data-key="first ${kind}" data-row="${id}">${esc(name)} (${esc(reason)})</button>`
-    + `${count > 1 ? ' and more' : ''}</p>`).join('')));
+  /** @param {FailingKind} failure */
+  const heading = ({ kind, singular, count }) => {
+    const text = `<b>${num(count)} failing ${esc(count === 1 ? singular : kind)}:</b>`;
+    if (!kinds.includes(kind)) return text;
+    return `<button data-key="${esc(kind)}" data-kind="${esc(kind)}" data-jump="table">${text}</button>`;
+  };
+  /** @param {FailingKind} failure */
+  const example = ({ kind, count, id, name, reason }) =>
+    `<button data-key="first ${esc(kind)}" data-row="${id}">${esc(name)} (${esc(reason)})</button>`
+    + (count > 1 ? ' and more' : '');
+  redraw(banner, () => write(banner, failing.map(f => `<p>${heading(f)} ${example(f)}</p>`).join('')));
 }
 
-/** @param {(change: Partial<TableView>) => void} go Changes the view. */
+/** @param {(change: Partial<TableView>, gesture?: string) => void} go Changes the view. */
 function watchTable(go) {
   kindMenu.addEventListener('change', () => go({ kind: kindMenu.value, page: null, sort: null }));
   namespaceMenu.addEventListener('change', () => go({ namespace: namespaceMenu.value, page: null }));
-  filterBox.addEventListener('input', () => go({ filter: filterBox.value, page: null }));
+  filterBox.addEventListener('input', () => go({ filter: filterBox.value, page: null }, 'filter'));
   document.addEventListener('click', ({ target }) => {
     const { page, rows, sort, kind, jump } = target instanceof Element && target.closest('button')?.dataset || {};
     if (page) go({ page: Number(page) });
