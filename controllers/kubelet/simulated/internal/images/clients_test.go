@@ -37,6 +37,13 @@ var clientCases = []struct {
 	{"curl -v -u a:b -H Accept: desk", 0, "*curl/7.88.1\n> Authorization: Basic YTpi\n*< HTTP/1.1 200 OK\n*east"},
 	{"curl absent", 6, "curl: (6) Could not resolve host: absent\n"},
 	{"curl -s -w %{http_code} empty", 7, "000"},
+	{"curl --retry 2 absent", 6, "*\nWarning: Problem : timeout. Will retry in 1 seconds. 2 retries left.\n" +
+		"*in 2 seconds. 1 retries left.\ncurl: (6) Could not resolve host: absent\n"},
+	{"curl --retry 2 -s -w %{http_code} desk/ -o /dev/null", 0, "200"},
+	{"curl --retry 2 -f web/absent", 22, "curl: (22) The requested URL returned error: 404\n"},
+	{"curl --retry 1 --retry-all-errors -f web/absent", 22, "*Problem (retrying all errors). Will retry*404\n"},
+	{"curl --retry 1 --retry-connrefused --retry-delay 3 empty", 7, "*: connection refused. Will retry in 3 seconds*"},
+	{"curl --retry 9 --retry-max-time 1 -sS absent 2>&1 | wc -l", 0, "2\n"},
 	{"curl -m 1.5 locked", 28, "curl: (28) Connection timed out after 1500 milliseconds\n"},
 	{"curl -s -w %{url_effective} web:x", 3, ""},
 	{"curl -sk https://web:80", 35, ""},

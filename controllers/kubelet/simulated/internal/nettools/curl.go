@@ -17,6 +17,7 @@ const (
 	curlOptions = `s|silent S|show-error v|verbose f|fail i|include I|head L|location k|insecure V|version
 		o|output= O|remote-name D|dump-header= w|write-out= m|max-time= connect-timeout= cacert= resolve= url=
 		X|request= H|header= A|user-agent= e|referer= u|user= d|data= data-raw= data-binary= json= g|globoff
+		retry= retry-delay= retry-max-time= retry-connrefused retry-all-errors
 		4|ipv4 q|disable N|no-buffer no-progress-meter no-keepalive noproxy= http1.1`
 )
 
@@ -71,7 +72,7 @@ func curl(p *kernel.Process) (status int) {
 		if i < len(outputs) {
 			t.output = outputs[i]
 		}
-		status = t.run(raw)
+		status = t.runWithRetries(raw)
 		t.writeOut(o.String("w", ""), status)
 	}
 	return status

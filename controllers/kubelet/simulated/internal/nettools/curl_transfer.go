@@ -37,6 +37,7 @@ type transfer struct {
 	reply      network.Reply
 	heads      string // of all responses
 	size       int64
+	refused    bool
 }
 
 func (t *transfer) failf(status int, format string, args ...any) int {
@@ -118,6 +119,7 @@ func (t *transfer) connect() int {
 	if errors.Is(err, kernel.ErrTimeout) {
 		return t.failf(curlTimeout, "Connection timed out after %d milliseconds", t.milliseconds())
 	}
+	t.refused = errors.Is(err, network.ErrRefused)
 	return t.failf(curlConnect, "Failed to connect to %s port %d after %d ms: Couldn't connect to server",
 		host, port, t.milliseconds())
 }
