@@ -38,8 +38,10 @@ func TestFormats(t *testing.T) {
 		"appended": "apiVersion: v1\nitems:\n- " + a + "\nkind: List\n" +
 			"apiVersion: v1\nkind: Pod\nmetadata: {name: b}\n",
 		"Windows": "\ufeff" + strings.ReplaceAll(typed, "\n", "\r\n"),
-		"CR":      "---\r" + a + "\r---\r" + b + "\r",
-		"UTF-16":  "\xff\xfe" + strings.Join(strings.Split(typed, ""), "\x00") + "\x00",
+		"joined": "\ufeffapiVersion: v1\nkind: Pod\nmetadata: {name: a}\n---\n" +
+			"\ufeffapiVersion: v1\nkind: Pod\nmetadata: {name: b}\n",
+		"CR":     "---\r" + a + "\r---\r" + b + "\r",
+		"UTF-16": "\xff\xfe" + strings.Join(strings.Split(typed, ""), "\x00") + "\x00",
 	} {
 		if got, err := summary(text); got != "Pod/a Pod/b" || err != nil {
 			t.Errorf("%s: got %q, %v", name, got, err)

@@ -136,6 +136,9 @@ func (f *file) readYAML(in *bufio.Reader) error {
 }
 
 func (s *yamlSplitter) line(line []byte, offset int) (err error) {
+	if !s.hasContent { // each part of a joined file may have a byte order mark
+		line = bytes.TrimPrefix(line, []byte("\uFEFF"))
+	}
 	content := bytes.TrimSpace(line)
 	column := len(line) - len(bytes.TrimLeft(line, " \t"))
 	blank := len(content) == 0 || content[0] == '#'
