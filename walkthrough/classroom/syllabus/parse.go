@@ -31,7 +31,7 @@ func Parse(name string, raw []byte) ([]Week, error) {
 	}
 	root, err := onlyDocument(textfile.TrimLines(text))
 	if err != nil {
-		return nil, fmt.Errorf("%s: %s", name, strings.TrimPrefix(err.Error(), "yaml: "))
+		return nil, fmt.Errorf("%s: %s", name, strings.TrimPrefix(textfile.ExplainSpaces(err, text).Error(), "yaml: "))
 	}
 	var p parser
 	weeks := p.weeks(root)
