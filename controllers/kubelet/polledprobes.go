@@ -33,7 +33,7 @@ func (w *worker) dropWithdrawnProbes() {
 
 // readinessProbe returns one even if the spec has none, for a container that is to become ready late.
 func (k *polled) readinessProbe(pod *corev1.Pod, c *corev1.Container) *corev1.Probe {
-	if c.ReadinessProbe == nil && k.sim.ReadyDelayed(pod, c) {
+	if c.ReadinessProbe == nil && k.sim.ReadyDelayed(pod, c, string(readinessProbe)) {
 		return &corev1.Probe{PeriodSeconds: 10}
 	}
 	return c.ReadinessProbe
@@ -47,7 +47,7 @@ func (k *polled) runProbe(
 	p.busy = false // nothing delivers the result, so the next sync must poll again
 	w.mu.Unlock()
 	key := probeKey{r.ID, kind}
-	if k.sim.KeepsReady() || k.sim.ReadyDelayed(pod, c.Container) || !hasHandler(p.spec) {
+	if k.sim.KeepsReady() || k.sim.ReadyDelayed(pod, c.Container, string(kind)) || !hasHandler(p.spec) {
 		failure, until := k.sim.Probe(pod, c.Container, string(kind), r.Started)
 		k.probed(w, pod, c, key, p, probeResult{ok: failure == "", output: failure})
 		return k.settle(w, p, until)

@@ -170,7 +170,7 @@ type Simulator interface {
 	// until the time given, zero for always, so nobody has to ask in between. kind is Startup, Liveness or Readiness.
 	Probe(pod *corev1.Pod, c *corev1.Container, kind string, started time.Time) (failure string, until time.Time)
 	// ReadyDelayed says whether a container without a readiness probe has to be asked all the same.
-	ReadyDelayed(pod *corev1.Pod, c *corev1.Container) bool
+	ReadyDelayed(pod *corev1.Pod, c *corev1.Container, kind string) bool
 }
 
 // EnvVar is one resolved variable.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"kuberow/api/auth"
 	"kuberow/internal/model/imagemodel"
 )
@@ -94,8 +96,11 @@ type Flags struct {
 	// short-lived cluster whose file no other program reads.
 	LazyViews bool
 
-	// AssumeJobs lets simulated Jobs succeed even if their programs cannot run. A grader marks such results instead.
-	AssumeJobs bool
+	// AssumeExit, if set, can choose the exit code of a simulated container whose outcome is unknown. A grader tries
+	// several, to find the results that depend on it.
+	AssumeExit func(imagemodel.Guess) (code int, exits bool)
+	// NeverReady, if set, selects the simulated containers whose readiness probe fails. Their other probes still run.
+	NeverReady func(pod *corev1.Pod, container string) bool
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
 	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.

@@ -97,10 +97,11 @@ func (c *container) planExit() {
 }
 
 // pin stops the command from deciding when the container exits. An init container or a Job's container then succeeds
-// shortly after from, unless its result is unknown. Any other keeps running.
+// shortly after from, unless its result is unknown or a lab states another. Any other keeps running.
 func (c *container) pin(from time.Time) {
 	if once, after := c.runsOnce(); once && !c.pinned && !c.hasUnknownResult() {
-		c.exitAt(from.Add(after), 0)
+		code, _ := c.describedExit()
+		c.exitAt(from.Add(after), code)
 	}
 	c.pinned = true
 }
@@ -147,8 +148,11 @@ func (r *Runtime) StopDelay(pod *corev1.Pod, c string) time.Duration {
 	return d
 }
 
-// ReadyDelayed says whether a container is scripted to be ready late or not for ever.
-func (r *Runtime) ReadyDelayed(pod *corev1.Pod, c *corev1.Container) bool {
+// ReadyDelayed says whether a kind of probe is scripted, because the container is to be ready late or not for ever.
+func (r *Runtime) ReadyDelayed(pod *corev1.Pod, c *corev1.Container, kind string) bool {
+	if r.isNeverReady(pod, c.Name, kind) {
+		return true
+	}
 	if len(pod.Annotations) == 0 {
 		return false
 	}
@@ -157,9 +161,16 @@ func (r *Runtime) ReadyDelayed(pod *corev1.Pod, c *corev1.Container) bool {
 	return late || fails
 }
 
+func (r *Runtime) isNeverReady(pod *corev1.Pod, container, kind string) bool {
+	return kind == "Readiness" && r.config.NeverReady != nil && r.config.NeverReady(pod, container)
+}
+
 // Probe answers as scripted: success, but for the time before ready-delay and after probe-fails-after.
 func (r *Runtime) Probe(pod *corev1.Pod, c *corev1.Container, kind string, started time.Time) (failure string, until time.Time) {
 	now := r.config.Clock.Now()
+	if r.isNeverReady(pod, c.Name, kind) {
+		return "simulated: the container does not stay up", time.Time{}
+	}
 	if d, ok := scriptTime(pod, c.Name, simulate.ReadyDelay); ok && kind == "Readiness" {
 		if at := started.Add(d); now.Before(at) {
 			return "simulated: not ready before " + at.UTC().Format(time.TimeOnly), at

@@ -72,7 +72,7 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 	}
 	commandUnknown := !c.image.Known && !c.isDescribed() && len(config.Command)+len(config.Args) == 0
 	inert := r.config.Inert && !c.trivial
-	if commandUnknown || inert {
+	if commandUnknown || inert || c.isDescribedTask() {
 		c.log.note(c.Started, fmt.Sprintf("simulated: container %s of pod %s/%s, image %s: "+
 			"nothing runs, this line is all there is", c.Name, c.pod.spec.Namespace, c.pod.spec.Name, c.Image))
 		c.fallBack("the image " + c.Image)
@@ -83,6 +83,7 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 	if c.isDescribed() {
 		command.Args = []string{"server"}
 		command.Program = servers.Described(c.image.Description)
+		c.guessed(imagemodel.Guess{Kind: imagemodel.DescribedProgram}, "")
 	}
 	// A flag cannot be a program. A word such as sync or test may be a subcommand, so it gives no verdict.
 	argument := c.entrypointArgument()
@@ -161,7 +162,7 @@ func (c *container) assumeDownload(host string) bool {
 		return false
 	}
 	c.notSimulated("the download from "+host, "the container receives a placeholder")
-	c.guessed(imagemodel.Guess{Kind: imagemodel.GuessedFiles, What: "the download from " + host}, "")
+	c.guessed(c.guessOfFiles("the download from "+host), "")
 	return true
 }
 
@@ -206,9 +207,13 @@ func (c *container) commandExited(e kernel.Exit) {
 		if what == "the program "+c.entrypointArgument() { // it may be a subcommand instead
 			what = "the image " + c.Image
 		}
-		c.fallBack(what)
+		mayNotStart := e.NotSimulated.IsSetting && c.image.Description == nil
+		if !mayNotStart || !c.exitAsAssumed(imagemodel.GuessedSetting, what) {
+			c.fallBack(what)
+		}
 	case e.Assumed != "" && !interactive && !c.signaled && c.needsVerdict():
-		c.fallBack(e.Assumed)
+		c.assumed = e.Assumed
+		c.awaitResult(e.Assumed)
 	case !interactive && !c.signaled && c.lacksImageFiles():
 		c.fallBack("the content of the image " + c.Image)
 	case e.Code != 0 && !interactive && !c.signaled && c.mayNeedImageFiles(c.log.lastLines(3)):
@@ -232,8 +237,14 @@ func (c *container) mayNeedImageFiles(output []byte) bool {
 func (c *container) fallBack(what string) {
 	c.assumed = what
 	c.guessedWork(what)
+	if c.exitAsDescribed(what) {
+		return
+	}
 	if c.needsVerdict() {
 		c.awaitResult(what)
+		return
+	}
+	if c.mayComplete() && c.exitAsAssumed(imagemodel.GuessedEnd, what) {
 		return
 	}
 	if c.isTest() && !c.pinned {

@@ -16,29 +16,51 @@ func (c *container) guessed(guess imagemodel.Guess, what string) {
 		c.notSimulated(what, "the server sends a placeholder's response")
 	}
 	if report := c.pod.runtime.config.Guessed; report != nil {
-		guess.Namespace = c.pod.spec.Namespace
-		guess.Pod = c.pod.spec.Name
-		guess.Container = c.Name
-		guess.Image = c.Image
-		report(guess)
+		report(c.identified(guess))
 	}
+}
+
+func (c *container) identified(guess imagemodel.Guess) imagemodel.Guess {
+	guess.Namespace = c.pod.spec.Namespace
+	guess.Pod = c.pod.spec.Name
+	guess.Container = c.Name
+	guess.Image = c.Image
+	return guess
 }
 
 // guessedWork reports that the container's program did not run. A task or a sidecar with a writable volume probably
 // writes files for others, unlike a server that is alone in its pod.
 func (c *container) guessedWork(what string) {
-	isWritable := func(m corev1.VolumeMount) bool { return !m.ReadOnly }
+	c.guessed(imagemodel.Guess{Kind: imagemodel.GuessedProgram, What: what}, "")
 	once, _ := c.runsOnce()
-	kind := imagemodel.GuessedProgram
-	if (once || len(c.pod.spec.Spec.Containers) > 1) && slices.ContainsFunc(c.spec().VolumeMounts, isWritable) {
-		kind = imagemodel.GuessedFiles
+	if (once || len(c.pod.spec.Spec.Containers) > 1) && c.writableVolumes() != nil {
+		c.guessed(c.guessOfFiles(what), "")
 	}
-	c.guessed(imagemodel.Guess{Kind: kind, What: what}, "")
 }
+
+func (c *container) guessOfFiles(what string) imagemodel.Guess {
+	return imagemodel.Guess{
+		Kind: imagemodel.GuessedFiles, What: what, Shared: slices.ContainsFunc(c.writableVolumes(), isShared),
+	}
+}
+
+// writableVolumes leaves out those whose files come from the API, which are read-only however they are mounted.
+func (c *container) writableVolumes() (volumes []corev1.Volume) {
+	for _, v := range c.pod.spec.Spec.Volumes {
+		isWritable := func(m corev1.VolumeMount) bool { return m.Name == v.Name && !m.ReadOnly }
+		isFromAPI := v.ConfigMap != nil || v.Secret != nil || v.Projected != nil || v.DownwardAPI != nil
+		if !isFromAPI && slices.ContainsFunc(c.spec().VolumeMounts, isWritable) {
+			volumes = append(volumes, v)
+		}
+	}
+	return volumes
+}
+
+func isShared(v corev1.Volume) bool { return v.EmptyDir == nil && v.Ephemeral == nil }
 
 // guessedHook reports a postStart hook that did not run.
 func (a *action) guessedHook(what string) {
 	if strings.HasPrefix(a.Name, "PostStart") {
-		a.container.guessed(imagemodel.Guess{Kind: imagemodel.GuessedFiles, What: what + " of a postStart hook"}, "")
+		a.container.guessed(a.container.guessOfFiles(what+" of a postStart hook"), "")
 	}
 }

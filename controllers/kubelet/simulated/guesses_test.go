@@ -33,9 +33,13 @@ func startGuessedPod(t *testing.T, spec corev1.Container) *guessedPod {
 	}
 	var err error
 	p.Runtime, err = Open(t.Context(), Config{
-		Clock:   clocktesting.NewFakeClock(noon),
-		Images:  imagemodel.Descriptions{{Name: "*/shop", Ports: []int{8080}, Paths: paths}},
-		Guessed: func(g imagemodel.Guess) { p.guesses = append(p.guesses, g) },
+		Clock:  clocktesting.NewFakeClock(noon),
+		Images: imagemodel.Descriptions{{Name: "*/shop", Ports: []int{8080}, Paths: paths}},
+		Guessed: func(g imagemodel.Guess) {
+			if g.Kind != imagemodel.DescribedProgram {
+				p.guesses = append(p.guesses, g)
+			}
+		},
 	})
 	must(t, err)
 	t.Cleanup(func() { _ = p.Close(t.Context()) })
@@ -75,7 +79,7 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 	closed := []imagemodel.GuessKind{imagemodel.GuessedProgram, imagemodel.GuessedClosedPort}
 	unknownFlag := append([]imagemodel.GuessKind{imagemodel.GuessedCommand}, open...)
 	notNamed := []imagemodel.GuessKind{
-		imagemodel.GuessedCommand, imagemodel.GuessedProgram, imagemodel.StatedClosedPort, imagemodel.GuessedClosedPort,
+		imagemodel.GuessedCommand, imagemodel.GuessedProgram, imagemodel.StatedClosedPort,
 	}
 	for name, test := range map[string]struct {
 		spec       corev1.Container

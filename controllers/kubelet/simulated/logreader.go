@@ -11,6 +11,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/model/imagemodel"
 )
 
 const timestampFormat = "2006-01-02T15:04:05.000000000Z07:00"
@@ -50,6 +51,7 @@ func (r *Runtime) openLog(ctx context.Context, id string) (view logView, err err
 	var uid string
 	var status kubelet.Container
 	if !r.withContainer(id, func(c *container) {
+		c.guessed(imagemodel.Guess{Kind: imagemodel.ReadLog}, "")
 		view = c.viewLog()
 		uid = string(c.pod.spec.UID)
 		status = c.Container

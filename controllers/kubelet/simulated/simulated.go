@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
@@ -42,8 +43,11 @@ type Config struct {
 	Isolated  bool // likewise, because a script may have written the status that an address was restored from
 	Hints     bool // a placeholder explains its responses and refusals to every client, not only to browsers
 
-	// AssumeJobs lets Jobs succeed if their programs are not simulated, as KeepReady does. See verdict.go.
-	AssumeJobs bool
+	// AssumeExit, if set, can choose the exit code of a container whose outcome is unknown (see stated.go). It must not
+	// block or call the Runtime.
+	AssumeExit func(imagemodel.Guess) (code int, exits bool)
+	// NeverReady, if set, selects the containers whose readiness probe fails. Their other probes still run.
+	NeverReady func(pod *corev1.Pod, container string) bool
 	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
 	// succeeds without having run, and must not call the Runtime.
 	SkippedTest func(description string)

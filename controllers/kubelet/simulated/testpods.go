@@ -23,7 +23,7 @@ type podRole struct {
 // roleOf must run outside the kernel. After an error, it returns the role of a plain Job's pod.
 func (r *Runtime) roleOf(ctx context.Context, pod *corev1.Pod) (role podRole, err error) {
 	endsTests := r.config.SkippedTest != nil
-	assumes := r.config.KeepReady || r.config.AssumeJobs
+	assumes := r.config.KeepReady
 	if pod.Spec.RestartPolicy == corev1.RestartPolicyAlways || assumes && !endsTests {
 		return podRole{}, nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
+	"kuberow/internal/model/imagemodel"
 )
 
 // A stand-in may let an application start, but the result of a Job or a test is a verdict. If the simulator cannot run
@@ -59,10 +60,13 @@ func (c *container) lacksImageFiles() bool {
 	return len(c.missing) == maxMissing || slices.ContainsFunc(c.missing, isAbsent)
 }
 
-// awaitResult gives up on the container's command, without a result.
+// awaitResult gives up on the container's command, without a result unless a grader assumes one.
 func (c *container) awaitResult(what string) {
 	if c.pod.confidential() { // what may quote an argument
 		what = "the container's command"
+	}
+	if c.exitAsAssumed(imagemodel.GuessedResult, what) {
+		return
 	}
 	annotation := simulate.ExitCode
 	if !isMain(c.pod.spec, c.Name) {

@@ -12,13 +12,15 @@ import (
 	"unicode"
 )
 
-// A Description is what a lab states about the server that an image's default command starts.
+// A Description is what a lab states about an image's programs, above all the server that its default command starts.
 type Description struct {
 	// Name is a pattern for the repository, optionally followed by a colon and a pattern for the tag.
 	Name  string `json:"name"`
 	Ports []int  `json:"ports"`
 	// Paths maps a path, or a prefix followed by *, to its response on every port and for every method.
 	Paths map[string]Response `json:"paths,omitempty"`
+	// ExitCode is that of the image's programs in a Job or an init container. Without Ports, it applies to any container.
+	ExitCode *int `json:"exitCode,omitempty"`
 }
 
 // Response is a fixed HTTP response.
@@ -112,6 +114,9 @@ func hidesAllTags(earlier, later string) bool {
 func (d *Description) validate() error {
 	if len(d.Ports) == 0 && len(d.Paths) > 0 {
 		return errors.New("paths require at least one entry in ports")
+	}
+	if d.ExitCode != nil && (*d.ExitCode < 0 || *d.ExitCode > 255) {
+		return fmt.Errorf("the exitCode %d is not between 0 and 255", *d.ExitCode)
 	}
 	for i, port := range d.Ports {
 		if port < 1 || port > 65535 {

@@ -48,6 +48,7 @@ func TestInvalidDescriptions(t *testing.T) {
 		"hidden":        {`{"name": "*/app"}, {"name": "a/app:2"}`, "a/app:2 is never used"},
 		"port range":    {`{"name": "app", "ports": [65536]}`, "app: the port 65536"},
 		"port twice":    {`{"name": "app", "ports": [80, 80]}`, "listed twice"},
+		"exit code":     {`{"name": "app", "exitCode": 256}`, "app: the exitCode 256"},
 		"no port":       {`{"name": "app", "paths": {"/": {}}}`, "at least one entry in ports"},
 		"relative path": {app + `{"healthz": {}}}`, `invalid path "healthz"`},
 		"inner star":    {app + `{"/*/a": {}}}`, "invalid path"},

@@ -17,8 +17,17 @@ const (
 	GuessedProgram
 	// GuessedFiles is a container, hook or download that did not run, and may have written files that others read.
 	GuessedFiles
-	// GuessedUnknownHost is a name or address that leads nowhere in the cluster, but may exist outside it.
-	GuessedUnknownHost
+	// GuessedPeer is the client's side of a response or a connection that a placeholder decided.
+	GuessedPeer
+
+	// The next kinds are containers whose exit is unknown. A grader can choose it.
+
+	// GuessedResult is a container of a Job or a test, whose exit code is its result.
+	GuessedResult
+	// GuessedSetting is a simulated server with a setting that the simulator does not know. It might not start.
+	GuessedSetting
+	// GuessedEnd is a placeholder in a pod that may be meant to complete, and has no Job.
+	GuessedEnd
 
 	// The remaining kinds are no guesses, but explain a failure.
 
@@ -26,6 +35,10 @@ const (
 	StatedClosedPort
 	// ProxiedError is an error response of the proxy for Ingresses and Gateways. What says where it came from.
 	ProxiedError
+	// DescribedProgram is a container in which a described server replaces the image's default command.
+	DescribedProgram
+	// ReadLog is a container whose log a client has read.
+	ReadLog
 )
 
 // A Guess is a result that the real container might not have had. What a Description states is
@@ -37,5 +50,6 @@ type Guess struct {
 	Path                             string // of a GuessedResponse
 	Probe                            bool   // the GuessedResponse went to a probe or hook of the kubelet
 	AnyPort                          bool   // the GuessedOpenPort is of a container that declares none
-	What                             string // the host, or what is not simulated
+	Shared                           bool   // the GuessedFiles are in a volume that other pods can mount
+	What                             string // what is not simulated
 }

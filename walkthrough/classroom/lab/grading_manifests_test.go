@@ -30,7 +30,7 @@ func TestGradingOfManifests(t *testing.T) {
 		task manifestgrade.Task
 		want string
 	}{
-		{"namespace in a README", manifestgrade.Task{Answer: withReadme}, "+-?-"},
+		{"namespace in a README", manifestgrade.Task{Answer: withReadme}, "+--"},
 		{"invalid manifest", manifestgrade.Task{Submission: repository("{apiVersion: v1, kind: ConfigMap}")}, "---"},
 		{"Compose file", manifestgrade.Task{Submission: repository("services: {}")}, "no manifests found"},
 		{"lab test without an answer", manifestgrade.Task{Answer: map[string][]byte{}}, "---"},

@@ -25,7 +25,9 @@ func (l *Lab) imagesOf(student string) (images imagemodel.Descriptions) {
 			}
 			paths[replace(path)] = imagemodel.Response{Status: r.Status, Headers: headers, Body: replace(r.Body)}
 		}
-		images = append(images, imagemodel.Description{Name: replace(d.Name), Ports: d.Ports, Paths: paths})
+		d.Name = replace(d.Name)
+		d.Paths = paths
+		images = append(images, d)
 	}
 	return images
 }

@@ -77,3 +77,28 @@ func TestInvalidImagesAreRejected(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// The lab has the default mode of simulation, in which any other Job succeeds.
+func TestNodesAndExitCodesSurvivePackAndResume(t *testing.T) {
+	const setup = "kubectl create job backup --image=ada/backup\n\nkuberow clock +5s"
+	packed, err := labOf(t, setup, "{nodes: 5, images: [{name: ada/backup, exitCode: 3}]}", "").Packed()
+	must(t, err)
+	file := filepath.Join(t.TempDir(), "lab.zip")
+	must(t, os.WriteFile(file, packed, 0o600))
+	dir := t.TempDir()
+	for _, visit := range []string{"start", "resume"} {
+		d, err := mustOpen(t, file).Begin(t.Context(), "ada", dir)
+		must(t, err)
+		for line, want := range map[string]string{
+			"kubectl get nodes -o 'jsonpath=[{..metadata.name}]'": "[node-1 node-2 node-3 node-4 node-5]",
+			"kubectl get pods -o yaml":                            "exitCode: 3",
+		} {
+			if output, _, err := d.Type(t.Context(), line); err != nil || !strings.Contains(output, want) {
+				t.Errorf("%s: %s: got %q, %v", visit, line, output, err)
+			}
+		}
+		must(t, d.Close())
+	}
+	_, err = readDescribingLab("nodes: 51")
+	expectText(t, "too many nodes", err, "nodes must be between 1 and 50")
+}

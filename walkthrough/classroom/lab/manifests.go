@@ -218,12 +218,13 @@ func typeWithoutWaiting(ctx context.Context, d *play.Desk, line string) error {
 // forManifests describes the lab to package manifestgrade. Such a lab has no word lists, so no result has a Title.
 func (l *Lab) forManifests() *manifestgrade.Lab {
 	starters := l.starterFiles()
-	parsing := manifests.Options{Folder: l.Folder, Namespace: l.Namespace, Task: string(l.files["task.md"])}
+	parsing := manifests.Options{Folder: l.Folder, Namespace: l.Namespace}
 	for _, name := range starters {
 		parsing.Starters = append(parsing.Starters, l.files[name])
 	}
 	return &manifestgrade.Lab{
 		Name: l.Name, Parsing: parsing, Images: l.Images, Names: l.Names, Steps: l.Steps, Criteria: l.automaticCriteria(),
+		Nodes:     l.Nodes,
 		Query:     string(l.files["grade.sql"]),
 		WithFiles: func(d *play.Desk, do func() error) error { return l.attempt("").within(d, starters, do) },
 		RunQuery: func(ctx context.Context, db *sqlx.DB) (results []manifestgrade.Result, err error) {

@@ -92,6 +92,9 @@ func (l *Lab) versionWith(starterFiles []string) string {
 	if l.SystemPods { // other labs keep their versions
 		h.Write([]byte("systemPods"))
 	}
+	if l.Nodes > 0 {
+		fmt.Fprintf(h, "nodes %d", l.Nodes)
+	}
 	if len(l.Images) > 0 {
 		_ = json.NewEncoder(h).Encode(l.Images) // neither these types nor a hash can fail
 	}

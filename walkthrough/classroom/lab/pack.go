@@ -90,6 +90,9 @@ func (l *Lab) studentSpec() map[string]any {
 	if l.SystemPods {
 		spec["systemPods"] = true
 	}
+	if l.Nodes > 0 {
+		spec["nodes"] = l.Nodes
+	}
 	if len(l.Images) > 0 {
 		spec["images"] = l.Images
 	}

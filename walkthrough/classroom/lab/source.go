@@ -48,6 +48,7 @@ type spec struct {
 
 	PodSimulation string `json:"podSimulation"` // full or ready; empty means ready
 	SystemPods    bool   `json:"systemPods"`
+	Nodes         int    `json:"nodes"` // 0 means three
 	Check         bool   `json:"check"` // students get the criteria that are not hidden, and grade.sql
 
 	Criteria any  `json:"criteria"`
@@ -64,6 +65,9 @@ type spec struct {
 	Namespace string               `json:"namespace"` // of the objects that name none
 	Steps     []manifestgrade.Step `json:"steps"`
 }
+
+// maxNodes leaves room for a few DaemonSets within manifestgrade.MaxPods.
+const maxNodes = 50
 
 // wrong are lines that fail exactly the criteria of Red.
 type wrong struct {
@@ -205,13 +209,16 @@ func (l *Lab) parse() error {
 		return fmt.Errorf("%s is not a lab: task.md is missing", l.Name)
 	}
 	if err := yamllimit.UnmarshalStrict(l.files["lab.yaml"], &l.spec); err != nil {
-		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, err)
+		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, textfile.ExplainSpaces(err, l.files["lab.yaml"]))
 	}
 	if mode := l.PodSimulation; mode != "" && mode != server.SimulateFull && mode != server.SimulateReady {
 		return fmt.Errorf("read lab.yaml of %s: podSimulation must be full or ready, not %q", l.Name, mode)
 	}
 	if l.HiddenPoints < 0 {
 		return fmt.Errorf("read lab.yaml of %s: hiddenPoints cannot be negative", l.Name)
+	}
+	if l.Nodes < 0 || l.Nodes > maxNodes {
+		return fmt.Errorf("read lab.yaml of %s: nodes must be between 1 and %d", l.Name, maxNodes)
 	}
 	if err := errors.Join(l.parseCriteria(), l.checkPracticeFormat(), l.checkManifestSettings(), l.checkImages()); err != nil {
 		return fmt.Errorf("read lab.yaml of %s: %w", l.Name, err)

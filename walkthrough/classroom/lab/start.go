@@ -129,6 +129,7 @@ func (l *Lab) openDesk(ctx context.Context, student, dir string, existing bool) 
 	}
 	configure := func(c *server.Config) {
 		c.PodSimulation = mode
+		c.Nodes = cmp.Or(l.Nodes, c.Nodes)
 		c.Isolated = l.restricted
 		c.Images = l.imagesOf(student)
 	}

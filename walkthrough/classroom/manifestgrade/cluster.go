@@ -1,6 +1,7 @@
 package manifestgrade
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,31 +37,47 @@ const (
 
 // A planTrial is one plan on one cluster.
 type planTrial struct {
-	plan     manifests.Plan
-	standIns []standIn // in the plan
-	dir      string
-	start    string // the database after the lab's setup
-	student  string
+	plan    manifests.Plan
+	dir     string
+	start   string // the database after the lab's setup
+	student string
+	premise
 
-	stuck      []string // the objects that did not settle in time, and are not waited for again
+	stuck      []string        // the objects that did not settle in time, and are not waited for again
+	waited     []time.Duration // by each call of settle
 	steps      []StepResult
 	guesses    *guessLog
 	findings   []manifests.Finding
-	rejections []manifests.Rejection
+	rejections []manifests.Object
 	applied    []manifests.Object
 	session    *criteria.Session
 	results    []Result
 	doubt      error // the first criteria.Outcome.Doubt
 
+	unparsed []manifests.Unparsed
+	failures map[string]failure // by criterion of lab.yaml
+
+	hasPods bool
+	ahead   string   // the database of the run that looked ahead, if there was one
+	crashes []crash  // that it found
+	lost    []string // the criteria that fail because of those
+
 	diagnosed bool
 	causes    []diagnose.Finding
+}
+
+// A premise is how a run differs from the one that counts.
+type premise struct {
+	exits      map[imagemodel.GuessKind]int // the exit codes of containers whose outcome is unknown
+	neverReady []crash
+	schedule   []time.Duration // if set, how long each call of settle takes
 }
 
 func databaseIn(dir string) string { return filepath.Join(dir, ".kuberow", "cluster.db") }
 
 // SetUp calls run on a new cluster in dir, and returns the path of the resulting database, for [Task.Start].
 func (l *Lab) SetUp(ctx context.Context, dir string, run func(*play.Desk) error) (string, error) {
-	d, err := l.openIsolated(ctx, dir, "", nil, nil)
+	d, err := l.openIsolated(ctx, &planTrial{dir: dir, guesses: newGuessLog()})
 	if err != nil {
 		return "", err
 	}
@@ -69,21 +86,21 @@ func (l *Lab) SetUp(ctx context.Context, dir string, run func(*play.Desk) error)
 }
 
 // openIsolated starts a cluster that neither its objects nor its commands can reach out of. It continues from the
-// database start, unless that is empty.
-func (l *Lab) openIsolated(
-	ctx context.Context, dir, start string, plan manifests.Plan, guessed func(imagemodel.Guess),
-) (*play.Desk, error) {
+// database t.start, unless that is empty.
+func (l *Lab) openIsolated(ctx context.Context, t *planTrial) (*play.Desk, error) {
 	return play.Open(ctx, play.Options{
-		Dir: dir, Begin: start, PodSimulation: server.SimulateFull, Restricted: true,
+		Dir: t.dir, Begin: t.start, PodSimulation: server.SimulateFull, Restricted: true,
 		Config: func(c *server.Config) {
 			c.Deterministic = "lab"
 			c.Isolated = true
 			c.UnsafeNoFsync = true
 			c.NoHints = true
 			c.Images = l.Images
-			c.Guessed = guessed
-			c.AssumeJobs = true
-			c.AssumeDownload = plan.IsPublicHost
+			c.Nodes = cmp.Or(l.Nodes, c.Nodes)
+			c.Guessed = t.guesses.add
+			c.AssumeExit = t.assumeExit
+			c.NeverReady = t.isNeverReady
+			c.AssumeDownload = t.plan.IsPublicHost
 		},
 	})
 }
@@ -91,12 +108,13 @@ func (l *Lab) openIsolated(
 // play applies the plan, runs the lab's steps, judges its visible criteria, and then calls finish.
 // It leaves the cluster stopped.
 func (t *planTrial) play(ctx context.Context, l *Lab, finish func(*planTrial, *play.Desk) error) (err error) {
-	d, err := l.openIsolated(ctx, t.dir, t.start, t.plan, t.guesses.add)
+	d, err := l.openIsolated(ctx, t)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
-	defer limitPods(ctx, d.Cluster().Store().TableReader())()
+	countPods := limitPods(ctx, d.Cluster().Store().TableReader())
+	defer func() { t.hasPods = countPods() > 0 }()
 	if err := t.apply(ctx, d, l.Name, t.student); err != nil {
 		return err
 	}
@@ -108,6 +126,7 @@ func (t *planTrial) play(ctx context.Context, l *Lab, finish func(*planTrial, *p
 	}
 	t.session = criteria.NewSession(l.Criteria)
 	t.results = make([]Result, len(l.Criteria))
+	t.failures = map[string]failure{}
 	return l.WithFiles(d, func() error {
 		if err := t.runSteps(ctx, l, d); err != nil {
 			return err
@@ -122,13 +141,35 @@ func (t *planTrial) play(ctx context.Context, l *Lab, finish func(*planTrial, *p
 // replay plays the plan again on another cluster, so that the query and the diagnosis see none of what finish does.
 // The cluster is deterministic, whereas a copy of the stopped one would lack the containers' files.
 func (t *planTrial) replay(ctx context.Context, l *Lab, finish func(*planTrial, *play.Desk) error) (*planTrial, error) {
-	dir, err := os.MkdirTemp(filepath.Dir(t.dir), "")
+	again, err := t.with(t.premise)
 	if err != nil {
 		return nil, err
 	}
-	again := &planTrial{plan: t.plan, dir: dir, start: t.start, student: t.student, guesses: newGuessLog()}
 	return again, again.play(ctx, l, finish)
 }
+
+// with returns a new trial of the same plan.
+func (t *planTrial) with(p premise) (*planTrial, error) {
+	dir, err := os.MkdirTemp(filepath.Dir(t.dir), "")
+	return &planTrial{
+		plan: t.plan, dir: dir, start: t.start, student: t.student, premise: p, unparsed: t.unparsed,
+		guesses: newGuessLog(),
+	}, err
+}
+
+// regrade plays and grades the plan again, on another premise.
+func (t *planTrial) regrade(ctx context.Context, l *Lab, p premise) (*planTrial, error) {
+	again, err := t.with(p)
+	if err == nil {
+		err = again.playAll(ctx, l)
+	}
+	if err != nil {
+		return nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
+	}
+	return again, again.grade(ctx, l)
+}
+
+func doNothing(*planTrial, *play.Desk) error { return nil }
 
 // playAll is play with the hidden criteria. If they have commands, they need a replay.
 func (t *planTrial) playAll(ctx context.Context, l *Lab) error {
@@ -136,7 +177,7 @@ func (t *planTrial) playAll(ctx context.Context, l *Lab) error {
 	if !l.hidesCommands() {
 		return t.play(ctx, l, judgeHidden)
 	}
-	if err := t.play(ctx, l, func(*planTrial, *play.Desk) error { return nil }); err != nil {
+	if err := t.play(ctx, l, doNothing); err != nil {
 		return err
 	}
 	full, err := t.replay(ctx, l, judgeHidden)
@@ -150,6 +191,8 @@ func (t *planTrial) playAll(ctx context.Context, l *Lab) error {
 	}
 	t.steps = append(t.steps, full.steps[len(t.steps):]...)
 	t.guesses.full = full.guesses
+	t.failures = full.failures
+	t.waited = full.waited
 	t.doubt = full.doubt
 	return nil
 }
@@ -199,8 +242,12 @@ func (t *planTrial) settle(ctx context.Context, d *play.Desk) error {
 			return fmt.Errorf("wait for the workloads: %w", err)
 		}
 		worthWaiting := slices.ContainsFunc(unsettled, func(id string) bool { return !slices.Contains(t.stuck, id) })
+		if call := len(t.waited); call < len(t.schedule) {
+			worthWaiting = waited < t.schedule[call]
+		}
 		if !worthWaiting || waited >= maxSettle {
 			t.stuck = unsettled
+			t.waited = append(t.waited, waited)
 			return nil
 		}
 		if err := server.Advance(d.Cluster(), settleStep); err != nil {
@@ -211,13 +258,13 @@ func (t *planTrial) settle(ctx context.Context, d *play.Desk) error {
 
 // limitPods exits the process once there are too many pods, because a deterministic cluster creates them all within
 // one request. stop counts them a last time.
-func limitPods(ctx context.Context, db *sqlx.DB) (stop func()) {
+func limitPods(ctx context.Context, db *sqlx.DB) (stop func() int) {
 	const query = `SELECT count(*) FROM kv WHERE key GLOB '/registry/pods/*' AND version = 1`
-	check := func() {
-		var created int
+	check := func() (created int) {
 		if db.GetContext(ctx, &created, query) == nil && created > MaxPods {
 			os.Exit(ExitTooManyPods)
 		}
+		return created
 	}
 	done := make(chan struct{})
 	go func() {
@@ -230,9 +277,9 @@ func limitPods(ctx context.Context, db *sqlx.DB) (stop func()) {
 			}
 		}
 	}()
-	return func() {
+	return func() int {
 		done <- struct{}{}
-		check()
+		return check()
 	}
 }
 

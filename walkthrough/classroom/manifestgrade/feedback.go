@@ -17,7 +17,7 @@ import (
 	"kuberow/walkthrough/inspect/diagnose"
 )
 
-// explain adds the findings that do not depend on a failed criterion.
+// explain adds the findings that no points depend on.
 func (t *planTrial) explain(ctx context.Context, l *Lab) error {
 	db, err := openForGrading(ctx, databaseIn(t.dir))
 	if err != nil {
@@ -29,12 +29,8 @@ func (t *planTrial) explain(ctx context.Context, l *Lab) error {
 	if err := r.reportHostPaths(ctx); err != nil {
 		return err
 	}
-	if !t.diagnosed {
-		if err := r.diagnose(ctx); err != nil {
-			return err
-		}
-	}
-	if err := r.reportBlockedWorkloads(ctx); err != nil {
+	r.reportProxiedErrors()
+	if err := r.reportCauses(ctx); err != nil {
 		return err
 	}
 	if err := r.reportUnreadyTargets(ctx); err != nil {
@@ -44,13 +40,26 @@ func (t *planTrial) explain(ctx context.Context, l *Lab) error {
 	if err := db.GetContext(ctx, &seconds, probeTimeSQL); err != nil || seconds == 0 {
 		return err
 	}
-	_, err = t.replay(ctx, l, func(_ *planTrial, d *play.Desk) error {
-		if err := server.Advance(d.Cluster(), min(time.Duration(seconds)*time.Second, maxProbeTime)); err != nil {
-			return err
-		}
-		return t.reportFailedProbes(ctx, d.Database())
+	later, err := t.databaseAfter(ctx, l, min(time.Duration(seconds)*time.Second, maxProbeTime))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = later.Close() }()
+	return t.reportFailedProbes(ctx, later)
+}
+
+// databaseAfter opens a cluster that has run for some time after the lab's steps.
+func (t *planTrial) databaseAfter(ctx context.Context, l *Lab, wait time.Duration) (*sqlx.DB, error) {
+	if t.ahead != "" && wait <= minUptime {
+		return openForGrading(ctx, t.ahead)
+	}
+	later, err := t.replay(ctx, l.preparation(), func(_ *planTrial, d *play.Desk) error {
+		return server.Advance(d.Cluster(), wait)
 	})
-	return err
+	if err != nil {
+		return nil, err
+	}
+	return openForGrading(ctx, databaseIn(later.dir))
 }
 
 func (t *planTrial) report(kind, subject, message string) {
@@ -85,24 +94,6 @@ func (r *review) reportHostPaths(ctx context.Context) error {
 	for _, v := range volumes {
 		r.report(manifests.Assumed, "PersistentVolume "+v.Name,
 			"its "+v.Path+" exists on the node; a kubelet does not create it, and starts no pod without it")
-	}
-	return nil
-}
-
-// reportBlockedWorkloads lists the other workloads of each cause, which diagnose reports only once.
-func (r *review) reportBlockedWorkloads(ctx context.Context) error {
-	const rootsSQL = `SELECT key FROM all_objects WHERE json -> '$.metadata.ownerReferences' IS NULL`
-	var roots []string
-	if err := r.db.SelectContext(ctx, &roots, rootsSQL); err != nil {
-		return err
-	}
-	for _, f := range r.causes {
-		for _, s := range f.Affects {
-			if manifests.IsWorkload(s.Kind) && slices.Contains(roots, s.Key) {
-				title := diagnose.Finding{Symptom: s}.Title()
-				r.report(manifests.Failing, title, "It has the same cause as "+f.Object()+".")
-			}
-		}
 	}
 	return nil
 }

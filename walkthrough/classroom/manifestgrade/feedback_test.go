@@ -39,7 +39,7 @@ steps: [{run: kubectl exec deployment/web -- sh -c 'echo kept > /tmp/note'}]
   jobTemplate: {spec: {parallelism: 400, template: {spec: {restartPolicy: Never, schedulerName: none,
     containers: [{name: c, image: busybox}]}}}}}}`
 	expectFeedback(t, l, map[string]gradeCase{
-		"early probe": {probing("/health", 5), "+", "liveness probe (GET /health on port 8080) fails"},
+		"early probe": {probing("/health", 5), "-", "liveness probe (GET /health on port 8080) fails"},
 		"late probe":  {probing("/health", 300), "+", "Liveness probe failed: HTTP probe failed with statuscode: 404"},
 		"right probe": {probing("/healthz", 300), "+", noProblems},
 		"file of a hook": {tree{"a.yaml": deploymentOf("web", "nginx", "livenessProbe: {exec: {command: [cat, /tmp/up]}}, "+

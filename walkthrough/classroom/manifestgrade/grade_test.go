@@ -54,13 +54,13 @@ func TestManifestClass(t *testing.T) {
 	cases := map[string]struct{ text, outcome, feedback string }{
 		"slow":         {shopAnswer(t, "readinessProbe:", slow), "+++", ""},
 		"no-namespace": {shopAnswer(t, "  name: shop", "  name: other"), "+++", "assumed: Namespace shop"},
-		"typo":         {shopAnswer(t, "targetPort", "targetport"), "+-+", "rejected: app.yaml: Service shop/web"},
+		"typo":         {shopAnswer(t, "targetPort", "targetport"), "+-+", "rejected: app.yaml:55: Service shop/web"},
 		"crd":          {loafManifests, "---", "must be of type integer"},
 		"conflict":     {wrongPort + shopAnswer(t), "++?+", "conflict: Service shop/web: 2 different definitions"},
 		"draft":        {shopAnswer(t) + shopAnswer(t, "targetPort", "wrong"), "+++", "spec.ports[0].wrong"},
 		"known-port":   {wrongPort, "+-+", "Connection refused"},
 		"declared":     {ownImage(), "+-?-?", "not run: ada/shop:1"},
-		"undeclared":   {ownImage("targetPort: 80", "targetPort: 81"), "+-?-?", "a guessed port decided"},
+		"undeclared":   {ownImage("targetPort: 80", "targetPort: 81"), "+-?-?", "which it does not declare"},
 		"annotation": {
 			shopAnswer(t, "labels:", "annotations: {kuberow.dev/simulate-ready-delay: 1s}\n      labels:"),
 			"---", "not allowed in a submission",

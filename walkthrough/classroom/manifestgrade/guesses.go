@@ -1,6 +1,7 @@
 package manifestgrade
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -11,7 +12,7 @@ import (
 // betweenSteps is the step of a guess that was made while no step ran.
 const betweenSteps = -1
 
-// maxGuesses bounds each step's share of a guessLog, which a submission's pods can flood.
+// maxGuesses bounds those of one kind in a step, so that pods which flood the log hide no other kind.
 const maxGuesses = 2000
 
 // A guessLog collects the distinct guesses of the simulator by step. Since the clock stands still during a step,
@@ -37,8 +38,17 @@ func (l *guessLog) enter(step int) {
 func (l *guessLog) add(g imagemodel.Guess) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if earlier := l.byStep[l.step]; len(earlier) < maxGuesses && !slices.Contains(earlier, g) {
-		l.byStep[l.step] = append(earlier, g)
+	alike := 0
+	for _, earlier := range l.byStep[l.step] {
+		if earlier == g {
+			return
+		}
+		if earlier.Kind == g.Kind {
+			alike++
+		}
+	}
+	if alike < maxGuesses {
+		l.byStep[l.step] = append(l.byStep[l.step], g)
 	}
 }
 
@@ -49,6 +59,9 @@ func (l *guessLog) during(step int) []imagemodel.Guess {
 	}
 	return slices.Clone(l.byStep[step])
 }
+
+// withHidden returns the log that also has the guesses of hidden criteria.
+func (l *guessLog) withHidden() *guessLog { return cmp.Or(l.full, l) }
 
 // where returns the guesses of some kinds, whenever they were made, apart from hidden criteria.
 func (l *guessLog) where(kinds ...imagemodel.GuessKind) (guesses []imagemodel.Guess) {

@@ -37,7 +37,7 @@ type Report struct {
 }
 
 // Grade grades one student's manifests. If the files can be applied in several ways, it grades each, and marks the
-// criteria whose result changes. marks.go has the other reasons for a mark.
+// criteria whose result changes as undecided. marks.go has the other reasons for a mark.
 //
 // It must run in a process of its own, which exits if the manifests create more than [MaxPods]. Once the points are
 // final, early gets the report that counts if the process exceeds a limit while it completes the feedback.
@@ -61,9 +61,10 @@ func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r R
 	if t.Keep != "" {
 		return r, best.save(ctx, t.Keep)
 	}
-	if err := t.markDoubts(ctx, l, set, best, trials); err != nil {
+	if err := best.markUndecided(ctx, l, set, trials); err != nil {
 		return r, err
 	}
+	best.reportCrashes()
 	r.Results = best.results
 	r.Findings = summarize(slices.Concat(set.Findings, best.findings))
 	r.OtherPorts = best.plan.Contradicted(l.Images)
@@ -99,46 +100,6 @@ func commitNotes(uncommitted []string, err error) []string {
 		strings.Join(uncommitted, ", ")}
 }
 
-func (t *Task) markDoubts(
-	ctx context.Context, l *Lab, set *manifests.Set, best *planTrial, trials []*planTrial,
-) error {
-	if slices.ContainsFunc(best.results, isFailed) {
-		for _, a := range set.Alternatives(best.plan, l.words()) {
-			if err := t.question(ctx, l, best, a); err != nil {
-				return err
-			}
-		}
-	}
-	if err := best.review(ctx, t, l, set); err != nil {
-		return fmt.Errorf(submission.CheckerFailed+"review the results: %w", err)
-	}
-	for _, other := range trials { // if its pods had started, another plan might have been the best
-		if other == best || len(other.stuck) == 0 {
-			continue
-		}
-		if err := best.adoptMarks(ctx, t, l, set, other); err != nil {
-			return fmt.Errorf(submission.CheckerFailed+"review the results: %w", err)
-		}
-	}
-	return nil
-}
-
-// adoptMarks reviews another trial, and marks the failures that are in doubt there.
-func (t *planTrial) adoptMarks(
-	ctx context.Context, task *Task, l *Lab, set *manifests.Set, other *planTrial,
-) error {
-	if !slices.ContainsFunc(t.results, isPlainFailure) {
-		return nil
-	}
-	if err := other.review(ctx, task, l, set); err != nil {
-		return err
-	}
-	for _, marked := range other.results {
-		t.mark(marked.Review, func(r Result) bool { return isFailed(r) && r.Criterion == marked.Criterion })
-	}
-	return nil
-}
-
 func (t *Task) read(ctx context.Context, l *Lab) (*manifests.Set, error) {
 	if err := os.MkdirAll(t.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
@@ -153,26 +114,13 @@ func (t *Task) read(ctx context.Context, l *Lab) (*manifests.Set, error) {
 	return manifests.Parse(files, l.Parsing)
 }
 
-// question marks the criteria of best that an alternative changes. It starts no cluster if none could be marked.
-func (t *Task) question(ctx context.Context, l *Lab, best *planTrial, a manifests.Alternative) error {
-	if !slices.ContainsFunc(best.results, isPlainFailure) {
-		return nil
-	}
-	other, err := t.try(ctx, l, a.Plan)
-	if err != nil {
-		return err
-	}
-	best.mark(a.Reason, func(r Result) bool { return isFailed(r) && other.disagrees(r) })
-	return nil
-}
-
 // tryPlans tries the combinations of conflicting definitions. The best has the most points. Hidden criteria decide only
 // between those that have the same visible results.
 func (t *Task) tryPlans(
 	ctx context.Context, l *Lab, set *manifests.Set,
 ) (best *planTrial, trials []*planTrial, err error) {
 	plans, _ := set.Plans()
-	first, err := t.try(ctx, l, plans[0])
+	first, err := t.try(ctx, l, set, plans[0])
 	if err != nil {
 		return nil, nil, err
 	}
@@ -184,7 +132,7 @@ func (t *Task) tryPlans(
 	trials = []*planTrial{first}
 	first.plan = plans[0]
 	for _, plan := range plans[1:] {
-		next, err := t.try(ctx, l, plan)
+		next, err := t.try(ctx, l, set, plan)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -197,18 +145,22 @@ func (t *Task) tryPlans(
 		return cmp.Compare(a.visibleScore(l), b.visibleScore(l))
 	})
 	for _, other := range trials {
-		best.mark("the result differs with the definition of "+best.plan.Difference(other.plan), other.disagrees)
+		best.mark("the result differs with the definition of "+best.plan.Difference(other.plan)+
+			"; decide which definition counts", other.disagrees)
 	}
 	if !complete {
-		best.mark("there are too many conflicting definitions to try every combination", isFailed)
+		best.mark("there are too many conflicting definitions to try every combination; decide which count", isFailed)
 	}
 	return best, trials, nil
 }
 
 // try applies a plan to a new cluster, and grades the result.
-func (t *Task) try(ctx context.Context, l *Lab, plan manifests.Plan) (*planTrial, error) {
+func (t *Task) try(ctx context.Context, l *Lab, set *manifests.Set, plan manifests.Plan) (*planTrial, error) {
 	dir, err := os.MkdirTemp(t.Dir, "")
-	next := &planTrial{plan: plan, dir: dir, start: t.Start, student: t.Submission.Student, guesses: newGuessLog()}
+	next := &planTrial{
+		plan: plan, dir: dir, start: t.Start, student: t.Submission.Student, unparsed: set.Unparsed,
+		guesses: newGuessLog(),
+	}
 	if err == nil {
 		err = next.playAll(ctx, l)
 	}
@@ -219,10 +171,12 @@ func (t *Task) try(ctx context.Context, l *Lab, plan manifests.Plan) (*planTrial
 	if err := next.grade(ctx, l); err != nil && t.Keep == "" {
 		return nil, err
 	}
-	return next, nil
+	return next, next.requireLastingReadiness(ctx, l)
 }
 
 func isFailed(r Result) bool { return !r.Passed }
+
+func isPassed(r Result) bool { return r.Passed }
 
 func isPlainFailure(r Result) bool { return !r.Passed && r.Review == "" }
 

@@ -3,7 +3,6 @@ package manifestgrade
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -18,12 +17,9 @@ import (
 func TestGradingKeepsTheFirstReasonForAReview(t *testing.T) {
 	best := &planTrial{results: []Result{{Criterion: "responds"}}}
 	best.mark("a guessed port decided it", isFailed)
-	best.mark("a script did not run", isFailed)
-	// Nothing is left to mark, so no cluster is needed. None could start in a missing folder.
-	job := Task{Dir: filepath.Join(t.TempDir(), "missing")}
-	err := job.question(t.Context(), new(Lab), best, manifests.Alternative{Reason: "it passes on one node"})
-	if reason := best.results[0].Review; err != nil || reason != "a guessed port decided it" {
-		t.Errorf("got the reason %q, and %v", reason, err)
+	best.mark("a program did not run", isFailed)
+	if reason := best.results[0].Review; reason != "a guessed port decided it" {
+		t.Errorf("got the reason %q", reason)
 	}
 }
 

@@ -29,17 +29,17 @@ func TestGradingRejectsMisspelledFields(t *testing.T) {
 
 func TestGradingExplainsInvalidMetadata(t *testing.T) {
 	page := func(metadata string) tree { return tree{"page.yaml": "apiVersion: v1\nkind: ConfigMap\n" + metadata} }
-	const nameless = "page.yaml: ConfigMap: resource name may not be empty"
+	const nameless = ": ConfigMap: resource name may not be empty"
 	l := labOf(t, "", "manifests: true",
 		`SELECT 'page' AS criterion, 1 AS points, EXISTS (SELECT * FROM configmaps WHERE name = 'page') AS passed`)
 	expectGrades(t, l, map[string]gradeCase{
 		"unindented":        {page("metadata:\nname: page"), "-", nameless},
 		"no metadata":       {page(""), "-", nameless},
 		"capitalized":       {page("metadata: {Name: page}"), "-", nameless},
-		"no space":          {page("metadata:\n  name:page"), "-", "cannot unmarshal string into"},
-		"numeric name":      {page("metadata: {name: 1}"), "-", "metadata.name of type string"},
-		"numeric namespace": {page("metadata: {name: page, namespace: 1}"), "-", "metadata.namespace of type string"},
-		"generated name":    {page("metadata: {generateName: a}\nimmutable: 1"), "-", "immutable of type bool"},
+		"no space":          {page("metadata:\n  name:page"), "-", ":3: ConfigMap: metadata must be a map"},
+		"numeric name":      {page("metadata: {name: 1}"), "-", "metadata.name must be a string, not an integer"},
+		"numeric namespace": {page("metadata: {name: page, namespace: 1}"), "-", "metadata.namespace must be a string"},
+		"generated name":    {page("metadata: {generateName: a}\nimmutable: 1"), "-", "immutable must be a boolean"},
 	})
 }
 

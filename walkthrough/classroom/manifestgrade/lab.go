@@ -17,12 +17,13 @@ import (
 // Lab is the part of a lab that decides how manifests are graded. All students get the same one.
 type Lab struct {
 	Name     string
+	Nodes    int // 0 for the default
 	Parsing  manifests.Options
 	Images   imagemodel.Descriptions
 	Names    play.Names // each is a query
 	Steps    []Step
 	Criteria []criteria.Criterion
-	Query    string // grade.sql, if any; the marks follow from the steps and objects that it mentions
+	Query    string // grade.sql, if any; the marks follow from the steps that it mentions
 
 	// RunQuery returns the rows of Query, or none if the lab has no query.
 	RunQuery func(context.Context, *sqlx.DB) ([]Result, error)
@@ -32,6 +33,18 @@ type Lab struct {
 
 func (l *Lab) hidesCommands() bool {
 	return slices.ContainsFunc(l.Criteria, func(c criteria.Criterion) bool { return c.Hidden && c.Run != nil })
+}
+
+func (l *Lab) hasCommands() bool {
+	runs := func(c criteria.Criterion) bool { return !c.Hidden && c.Run != nil }
+	return l.Steps != nil || slices.ContainsFunc(l.Criteria, runs)
+}
+
+// preparation returns the lab without its criteria, whose commands may break things on purpose.
+func (l *Lab) preparation() *Lab {
+	reduced := *l
+	reduced.Criteria = nil
+	return &reduced
 }
 
 // criterionOf returns nil for a row of the query.
@@ -50,7 +63,7 @@ type Result struct {
 	Seen      string
 	Details   string // Seen as several lines, with their places in the manifests
 	Hint      string
-	Review    string // why the teacher should check the result
+	Review    string // if the result is undecided, what the teacher must decide
 }
 
 // scoreOf rounds the sum, so that the error of binary fractions cannot decide between two trials.

@@ -1,7 +1,7 @@
 package manifestgrade
 
-// A mark needs three things: something that the grader guessed or could not apply, evidence that the graded cluster
-// needed it, and a criterion that depends on it. criteria.go finds the last.
+// A mark makes a criterion undecided, and so withholds the student's grade. It needs something that the simulator could
+// not run and the lab does not describe, and a result that rests on it. What the lab's cluster lacks is no such thing.
 
 import (
 	"context"
@@ -12,127 +12,127 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/model/imagemodel"
-	"kuberow/tables"
+	"kuberow/walkthrough/classroom/internal/criteria"
 	"kuberow/walkthrough/classroom/internal/manifests"
+	"kuberow/walkthrough/classroom/submission"
 	"kuberow/walkthrough/inspect/diagnose"
 )
 
-// A review marks the results of one trial, whose cluster has stopped. The most specific reasons come first.
+// A review reads one trial, whose cluster has stopped.
 type review struct {
 	*planTrial
-	lab  *Lab
-	set  *manifests.Set
-	db   *sqlx.DB
-	task *Task
-
-	objects []clusterObject
+	lab *Lab
+	db  *sqlx.DB
 }
 
-type clusterObject struct {
-	Kind, Name string
-	Created    bool // after the lab's setup
+// A failure is what made a criterion of lab.yaml fail.
+type failure struct {
+	steps     int  // those of the trial up to its first command that failed, or else before its commands
+	isCertain bool // the manifests do not state what it expects, whatever their programs do
 }
 
-const createdSQL = `SELECT live.key FROM live JOIN kv USING (id) WHERE create_revision > (SELECT revision FROM lab)`
+// controlledKinds can be missing because a pod does not work, unless they have a manifest.
+var controlledKinds = strings.Fields("Pod Job ReplicaSet PersistentVolumeClaim Endpoints EndpointSlice Event")
 
-// Every namespace gets the two objects that are left out.
-const objectsSQL = `
-	SELECT kind, name, key IN (` + createdSQL + `) AS created FROM all_objects
-	WHERE resource <> 'events' AND kind IS NOT NULL
-		AND (kind, name) NOT IN (VALUES ('ServiceAccount', 'default'), ('ConfigMap', 'kube-root-ca.crt'))`
-
-// review explains the trial's failures, and marks its doubtful results.
-func (t *planTrial) review(ctx context.Context, task *Task, l *Lab, set *manifests.Set) error {
-	db, err := openForGrading(ctx, databaseIn(t.dir))
-	if err != nil {
-		return err
+// failsForCertain reports whether objects are missing or differ outside their status. They may be alternatives, so
+// that must hold for all.
+func (t *planTrial) failsForCertain(outcomes []criteria.Outcome) (isCertain bool) {
+	isControlled := func(e *criteria.Expectation) bool { return slices.Contains(controlledKinds, e.Kind) }
+	isStated := func(d criteria.Difference) bool { return len(d.Path) > 0 && d.Path[0].Name != "status" }
+	for _, o := range outcomes {
+		defines := func(m manifests.Object) bool { return o.Object != nil && m.Ref() == o.Object.String() }
+		switch {
+		case o.Passed || o.Object == nil && o.Wanted == nil:
+		case slices.ContainsFunc(o.Wanted, isControlled) && !slices.ContainsFunc(t.applied, defines):
+			return false
+		case o.Object != nil && !slices.ContainsFunc(o.Differences, isStated):
+			return false
+		default:
+			isCertain = true
+		}
 	}
-	defer func() { _ = db.Close() }()
-	r := &review{planTrial: t, lab: l, set: set, db: db, task: task}
-	notRun, err := manifests.NotSimulated(ctx, db)
-	if err != nil {
-		return err
-	}
-	t.findings = append(t.findings, notRun...)
-	r.markGuessedSteps()
-	if !slices.ContainsFunc(t.results, isFailed) && len(t.stuck) == 0 { // there is nothing to mark
-		return ctx.Err()
-	}
-	if err := db.SelectContext(ctx, &r.objects, objectsSQL); err != nil {
-		return err
-	}
-	if err := r.diagnose(ctx); err != nil { // the points still hold, but nothing shows whose the failures are
-		r.mark(err.Error(), isFailed)
-	}
-	r.reportProxiedErrors()
-	if err := r.markSuppositions(ctx); err != nil {
-		return err
-	}
-	if err := r.markStuckPods(ctx); err != nil {
-		return err
-	}
-	r.markSelectors()
-	r.markWantedObjects()
-	if err := r.markMissingContent(ctx); err != nil {
-		return err
-	}
-	if reason := set.Unfinished(); reason != "" && t.score() <= 0 {
-		t.mark(reason, isFailed)
-	}
-	return ctx.Err()
+	return isCertain
 }
 
-// idleAutoscalersSQL finds those that lack metrics while their target has no ready pod. That is only an effect.
-const idleAutoscalersSQL = `
-	SELECT a.key FROM all_objects AS a, json_each(a.json, '$.status.conditions') AS c, all_objects AS target
-	WHERE a.resource = 'horizontalpodautoscalers' AND c.value ->> 'reason' = 'FailedGetResourceMetric'
-		AND target.namespace = a.namespace AND target.name = a.json ->> '$.spec.scaleTargetRef.name'
-		AND target.kind = a.json ->> '$.spec.scaleTargetRef.kind' AND target.json -> '$.status.readyReplicas' IS NULL`
-
-// diagnose adds the causes that kuberow diagnose finds to the feedback.
-func (r *review) diagnose(ctx context.Context) error {
-	r.diagnosed = true
-	report, err := diagnose.Run(ctx, r.db, diagnose.Options{Logs: true})
-	if err == nil {
-		r.causes, err = r.withDescribedPorts(ctx, report.Findings)
-	}
-	if err != nil {
+// markUndecided marks the results of the best of some trials. The most specific reasons come first.
+func (t *planTrial) markUndecided(ctx context.Context, l *Lab, set *manifests.Set, trials []*planTrial) error {
+	if err := t.markGuesses(ctx, l); err != nil {
 		return err
 	}
-	var idle []string
-	if err := r.db.SelectContext(ctx, &idle, idleAutoscalersSQL); err != nil {
-		return err
-	}
-	for _, f := range r.causes {
-		if slices.Contains(idle, f.Key) && len(r.causes) > len(idle) {
+	for _, other := range trials { // if a failure is undecided there, that plan might have been the best
+		if other == t || !slices.ContainsFunc(t.results, isPlainFailure) {
 			continue
 		}
-		message := f.Cause
-		for _, d := range f.Details {
-			message += " " + d.Topic + ": " + strings.Join(d.Lines, "; ")
+		if err := other.markGuesses(ctx, l); err != nil {
+			return err
 		}
-		r.findings = append(r.findings, manifests.NewFinding(manifests.Failing, f.Title(), message))
+		for _, marked := range other.results {
+			t.mark(marked.Review, func(r Result) bool { return isFailed(r) && r.Criterion == marked.Criterion })
+		}
+	}
+	if reason := set.Unfinished(); reason != "" {
+		t.mark(reason+"; decide what it would have applied", isFailed)
 	}
 	return nil
 }
 
-// markGuessedSteps marks the passes and failures that depend on what the simulator guessed during a step.
-func (r *review) markGuessedSteps() {
+func (t *planTrial) markGuesses(ctx context.Context, l *Lab) error {
+	db, err := openForGrading(ctx, databaseIn(t.dir))
+	if err == nil {
+		err = (&review{t, l, db}).markStepsAndPods(ctx)
+		_ = db.Close() // nothing was written
+	}
+	if err != nil {
+		return fmt.Errorf(submission.CheckerFailed+"review the results: %w", err)
+	}
+	return t.markSuppositions(ctx, l)
+}
+
+func (r *review) markStepsAndPods(ctx context.Context) error {
+	notRun, err := manifests.NotSimulated(ctx, r.db)
+	if err != nil {
+		return err
+	}
+	r.findings = append(r.findings, notRun...)
 	for i := range r.steps {
-		guesses := r.guesses.during(i)
-		responses := r.guesses.where(imagemodel.GuessedResponse)
-		if responses != nil && r.verb(i) == "logs" { // which may quote an earlier response
-			guesses = append(guesses, responses...)
+		if r.entersPod(i) { // otherwise, its guesses come from the pods that it started
+			r.markGuessedStep(i)
 		}
-		if guesses != nil && !r.entersPod(i) { // they come from the pods that it started
-			continue
+	}
+	if !slices.ContainsFunc(r.results, r.mayRestOnPrograms) {
+		return ctx.Err()
+	}
+	if err := r.markStuckContainers(ctx); err != nil {
+		return err
+	}
+	return r.markMissingFiles(ctx)
+}
+
+// mayRestOnPrograms reports whether a result is a failure without a mark, which another program could avoid.
+func (r *review) mayRestOnPrograms(result Result) bool {
+	return isPlainFailure(result) && !r.failures[result.Criterion].isCertain
+}
+
+// markReaders marks the criteria that read a step, unless they fail for another reason.
+func (r *review) markReaders(reason string, applies func(Result) bool, step int) {
+	r.mark(reason, func(result Result) bool {
+		f, isKnown := r.failures[result.Criterion]
+		hasOtherCause := isKnown && (f.isCertain || step >= f.steps) || slices.Contains(r.lost, result.Criterion)
+		failsAnyway := isFailed(result) && hasOtherCause
+		return applies(result) && !failsAnyway && r.reads(result, step)
+	})
+}
+
+// markGuessedStep marks the results that depend on what the simulator guessed during a step.
+func (r *review) markGuessedStep(step int) {
+	guesses := r.guesses.during(step)
+	slices.SortStableFunc(guesses, func(a, b imagemodel.Guess) int { return int(a.Kind - b.Kind) })
+	for _, g := range guesses {
+		if reason := guessedResult(g); reason != "" {
+			r.markReaders(reason, always, step)
 		}
-		slices.SortStableFunc(guesses, func(a, b imagemodel.Guess) int { return int(a.Kind - b.Kind) })
-		for _, g := range guesses {
-			if reason := guessedResult(g); reason != "" {
-				r.markReaders(reason, func(Result) bool { return true }, i)
-				break
-			}
+		if g.Kind == imagemodel.ReadLog {
+			r.markLogReaders(g, step)
 		}
 	}
 }
@@ -143,14 +143,14 @@ func guessedResult(g imagemodel.Guess) string {
 	case g.Probe:
 		return ""
 	case g.Kind == imagemodel.GuessedResponse:
-		return fmt.Sprintf("the response for %s came from a placeholder for %s", g.Path, containerOf(g))
+		return fmt.Sprintf("the response for %s came from a placeholder for %s; decide what the real server sends",
+			g.Path, containerOf(g))
 	case g.Kind == imagemodel.GuessedClosedPort:
-		return fmt.Sprintf("a guessed port decided this: %s does not declare port %d", containerOf(g), g.Port)
+		return fmt.Sprintf("decide whether %s listens on port %d, which it does not declare", containerOf(g), g.Port)
 	case g.Kind == imagemodel.GuessedOpenPort && g.AnyPort:
-		return fmt.Sprintf("a guessed port decided this: %s declares none, and got a connection to %d",
-			containerOf(g), g.Port)
+		return fmt.Sprintf("decide whether %s listens on port %d; it declares none", containerOf(g), g.Port)
 	case g.Kind == imagemodel.GuessedCommand:
-		return fmt.Sprintf("%s is not simulated in %s", g.What, containerOf(g))
+		return fmt.Sprintf("%s is not simulated in %s; decide what it does", g.What, containerOf(g))
 	}
 	return ""
 }
@@ -159,75 +159,63 @@ func containerOf(g imagemodel.Guess) string {
 	return fmt.Sprintf("%s in Pod %s/%s", g.Image, g.Namespace, g.Pod)
 }
 
-// explain returns why the student's own cluster may have had an object of a kind, or "".
-func (r *review) explain(l manifests.Lack) string {
-	for _, o := range r.objects {
-		if o.Kind == l.Kind {
-			l.Existing = append(l.Existing, o.Name)
-			l.Created = l.Created || o.Created
+// guessOf returns a guess of some kinds about the same container as another.
+func (r *review) guessOf(container imagemodel.Guess, kinds ...imagemodel.GuessKind) (imagemodel.Guess, bool) {
+	for _, g := range r.guesses.withHidden().where(kinds...) {
+		if g.Namespace == container.Namespace && g.Pod == container.Pod && g.Container == container.Container {
+			return g, true
 		}
 	}
-	if l.Referenced { // it is missing in its namespace, whatever other namespaces have
-		l.Existing = nil
+	return imagemodel.Guess{}, false
+}
+
+func (r *review) didNotRun(container imagemodel.Guess) bool {
+	_, found := r.guessOf(container, imagemodel.GuessedProgram, imagemodel.DescribedProgram)
+	return found
+}
+
+// markLogReaders marks the readers of a log that lacks what a program would have written, or may quote a placeholder.
+func (r *review) markLogReaders(log imagemodel.Guess, step int) {
+	const decide = "; decide what its log would say"
+	if g, met := r.guessOf(log, imagemodel.GuessedPeer); met {
+		r.markReaders(fmt.Sprintf("%s needs %s, which is a placeholder", containerOf(g), g.What)+decide, always, step)
 	}
-	return r.set.Explain(l)
-}
-
-func referenced(kind, name string) manifests.Lack {
-	return manifests.Lack{Kind: kind, Names: []string{name}, Referenced: true}
-}
-
-// markUsers marks the failures that read a step, or look at objects of some kinds.
-func (r *review) markUsers(reason string, kinds ...string) {
-	r.markKinds(reason, kinds...)
-	r.markReaders(reason, isFailed, r.stepsWhere(func(int) bool { return true })...)
-}
-
-func (r *review) markKinds(reason string, kinds ...string) {
-	r.mark(reason, func(result Result) bool {
-		t := r.termsOf(result)
-		return isFailed(result) && slices.ContainsFunc(slices.Concat(t.kinds, t.sources), func(kind string) bool {
-			return slices.Contains(kinds, kind) && !manifests.IsWorkload(kind)
-		})
-	})
-}
-
-func (r *review) stepsWhere(matches func(step int) bool) (steps []int) {
-	for i := range r.steps {
-		if matches(i) {
-			steps = append(steps, i)
-		}
+	if r.didNotRun(log) {
+		r.markReaders("the program of "+containerOf(log)+" did not run"+decide, isFailed, step)
 	}
-	return steps
 }
 
-// markStuckPods marks all failures if a pod does not work, and lacked something that the simulator cannot provide.
-func (r *review) markStuckPods(ctx context.Context) error {
-	var unhealthy []string
-	err := tables.Select(ctx, r.db, &unhealthy, `SELECT namespace || '/' || pod FROM unhealthy_pods WHERE node <> ''`)
-	if err != nil {
+// stuckSQL finds the containers that have started, and are neither ready nor done.
+const stuckSQL = `
+	SELECT pod.namespace, pod.name AS pod, s.value ->> 'name' AS container
+	FROM all_objects AS pod, json_each(pod.json, '$.status') AS list,
+		json_each(iif(list.key LIKE '%containerStatuses', list.value, '[]')) AS s
+	WHERE pod.resource = 'pods' AND NOT s.value ->> 'ready' AND s.value ->> '$.state.terminated.exitCode' IS NOT 0
+		AND (s.value -> '$.state.waiting' IS NULL OR s.value -> '$.lastState.terminated' IS NOT NULL)
+	ORDER BY 1, 2, 3`
+
+// markStuckContainers marks the failures if a container that the simulator ran does not work, and got less than its
+// real counterpart would have. A described server gets no excuse, because the lab states how it responds.
+func (r *review) markStuckContainers(ctx context.Context) error {
+	var stuck []imagemodel.Guess
+	if err := r.db.SelectContext(ctx, &stuck, stuckSQL); err != nil {
 		return err
 	}
-	for _, g := range r.guesses.during(betweenSteps) { // these name the server, not the pod that needs it
-		isAnswer := g.Kind == imagemodel.GuessedClosedPort || g.Kind == imagemodel.GuessedResponse
-		if isAnswer && !g.Probe && slices.ContainsFunc(r.causes, isOfProgram) {
-			r.mark(guessedResult(g), isFailed)
-		}
+	for _, c := range r.crashes {
+		stuck = append(stuck, imagemodel.Guess{Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name})
 	}
-	for _, g := range r.guesses.where(imagemodel.GuessedFiles, imagemodel.GuessedUnknownHost) {
-		reason := ""
-		switch {
-		case !slices.Contains(unhealthy, g.Namespace+"/"+g.Pod):
-		case g.Kind == imagemodel.GuessedFiles:
-			reason = missingFiles(g)
-		case r.isServiceName(g.What):
-			service, _, _ := strings.Cut(g.What, ".")
-			reason = r.explain(referenced("Service", service))
-		default:
-			reason = fmt.Sprintf("%s needs %s, which is outside the cluster", containerOf(g), g.What)
+	for _, c := range stuck {
+		if r.didNotRun(c) {
+			continue
 		}
-		if reason != "" {
-			r.mark(reason, isFailed)
+		question := fmt.Sprintf("; decide whether container %s of Pod %s/%s works", c.Container, c.Namespace, c.Pod)
+		if g, met := r.guessOf(c, imagemodel.GuessedPeer); met {
+			r.mark(g.What+" is a placeholder"+question, r.mayRestOnPrograms)
+		}
+		for _, g := range r.guesses.where(imagemodel.GuessedFiles) {
+			if g.Namespace == c.Namespace && (g.Pod == c.Pod || g.Shared) {
+				r.mark(missingFiles(g)+question, r.mayRestOnPrograms)
+			}
 		}
 	}
 	return nil
@@ -237,116 +225,22 @@ func missingFiles(g imagemodel.Guess) string {
 	return fmt.Sprintf("%s is not simulated, so the files of %s may be missing", g.What, containerOf(g))
 }
 
-// isServiceName reports whether a host has the form SERVICE, SERVICE.NAMESPACE or SERVICE.NAMESPACE.svc.
-func (r *review) isServiceName(host string) bool {
-	labels := strings.Split(host, ".")
-	return len(labels) == 1 || r.exists("Namespace", labels[1]) || slices.Contains(labels, "svc")
-}
-
-// exists accepts any kind for "".
-func (r *review) exists(kind, name string) bool {
-	return slices.ContainsFunc(r.objects, func(o clusterObject) bool {
-		return o.Name == name && (kind == "" || o.Kind == kind)
-	})
-}
-
-// markSelectors marks the failures that may follow from a Service whose pods were not applied.
-func (r *review) markSelectors() {
-	for _, f := range r.causes {
-		if f.Rule != "selector" {
-			continue
-		}
-		if reason := r.explain(manifests.Lack{Kind: "Pod", Names: []string{f.Name}}); reason != "" {
-			r.markUsers(reason, "Service")
-		}
+// markMissingFiles marks the failures of the steps that entered a pod, if a program did not write its files.
+// A step that failed is left out if the cluster has a known fault.
+func (r *review) markMissingFiles(ctx context.Context) error {
+	guesses := r.guesses.where(imagemodel.GuessedFiles)
+	if guesses == nil {
+		return nil
 	}
-}
-
-// markWantedObjects marks the failures of criteria and steps that look for an object which was not applied.
-// Any failure may follow from a workload, so that reason comes last.
-func (r *review) markWantedObjects() {
-	var workloads []string
-	for _, result := range r.results {
-		if isFailed(result) {
-			workloads = append(workloads, r.forEachLack(r.termsOf(result), func(reason string) {
-				r.mark(reason, func(other Result) bool { return other.Criterion == result.Criterion })
-			})...)
-		}
-	}
-	for i := range r.steps {
-		markReaders := func(reason string) { r.markReaders(reason, isFailed, i) }
-		workloads = append(workloads, r.forEachLack(r.termsOfStep(i), markReaders)...)
-	}
-	if workloads != nil {
-		r.mark(workloads[0], isFailed)
-	}
-}
-
-// forEachLack calls mark for each missing object that has an explanation, but returns the reasons for workloads.
-func (r *review) forEachLack(t terms, mark func(reason string)) (workloads []string) {
-	names := slices.DeleteFunc(t.names, func(name string) bool {
-		isStep := slices.ContainsFunc(r.steps, func(s StepResult) bool { return s.Name == name })
-		isKind := manifests.KindOf(name) != "" // which is next to other kinds in every script
-		return isStep && !r.exists("", name) || isKind || r.exists("Namespace", name)
-	})
-	for _, kind := range t.kinds {
-		lack := manifests.Lack{Kind: kind, Names: t.namesOf(kind)}
-		if lack.Names == nil {
-			lack.Names = slices.Concat(names, t.hosts)
-		}
-		switch reason := r.explain(lack); {
-		case reason == "":
-		case manifests.IsWorkload(kind):
-			workloads = append(workloads, reason)
-		default:
-			mark(reason)
-		}
-	}
-	return workloads
-}
-
-const deadEndsSQL = `
-	SELECT name FROM all_objects AS s WHERE kind = 'Service' AND json ->> '$.spec.type' <> 'ExternalName'
-	EXCEPT SELECT json ->> '$.metadata.labels."kubernetes.io/service-name"' FROM all_objects
-	WHERE kind = 'EndpointSlice' AND json -> '$.endpoints[0]' IS NOT NULL`
-
-// markMissingContent marks the failures that read a step which may have missed a file or a log.
-// A step that reached no pod has missed neither.
-func (r *review) markMissingContent(ctx context.Context) error {
-	var deadEnds []string
-	if err := r.db.SelectContext(ctx, &deadEnds, deadEndsSQL); err != nil {
+	if err := r.diagnose(ctx); err != nil {
 		return err
 	}
-	// An empty stand-in can itself be behind a cause.
-	hasCause := r.standIns == nil && slices.ContainsFunc(r.causes, func(f diagnose.Finding) bool { return f.Certain })
-	readers := r.stepsWhere(func(i int) bool {
-		isExplained := r.steps[i].Status != 0 && (hasCause || r.reachesNoPod(i, deadEnds))
-		return !isExplained && len(r.termsOfStep(i).hosts) == 0 && r.entersPod(i)
-	})
-	markUnknown := func(reason string) {
-		if slices.ContainsFunc(r.causes, isOfProgram) {
-			r.mark(reason, isFailed)
+	isKnown := func(f diagnose.Finding) bool { return f.Certain && !isOfProgram(f) }
+	hasFault := slices.ContainsFunc(r.causes, isKnown)
+	for i, s := range r.steps {
+		if r.entersPod(i) && (s.Status == 0 || !hasFault) {
+			r.markReaders(missingFiles(guesses[0])+"; decide what they hold", isFailed, i)
 		}
-		r.markReaders(reason, isFailed, readers...)
-	}
-	for _, s := range r.standIns {
-		r.markKinds(s.reason, s.kind)
-		markUnknown(s.reason)
-	}
-	if reason := r.set.NodeFiles(r.plan); reason != "" {
-		markUnknown(reason)
-	}
-	if guesses := r.guesses.where(imagemodel.GuessedFiles); guesses != nil {
-		r.markReaders(missingFiles(guesses[0]), isFailed, readers...)
-	}
-	if guesses := r.guesses.where(imagemodel.GuessedProgram, imagemodel.GuessedFiles); guesses != nil {
-		logs := r.stepsWhere(func(i int) bool { return r.verb(i) == "logs" })
-		r.markReaders(containerOf(guesses[0])+" did not run, so it has no log", isFailed, logs...)
 	}
 	return nil
-}
-
-// isOfProgram reports whether a container started, and then failed for a reason that only its program knows.
-func isOfProgram(f diagnose.Finding) bool {
-	return slices.Contains([]string{"crash", "probe", "liveness", "init-container", "job-failed"}, f.Rule)
 }

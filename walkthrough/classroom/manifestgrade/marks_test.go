@@ -26,42 +26,44 @@ func shopWithout(t *testing.T, kind string, edits ...string) (text string) {
 
 const deploymentTemplate = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: {{ .Release.Name }}\n"
 
-func TestMarksForWorkThatWasNotApplied(t *testing.T) {
-	const all = "-?-?-?"
+func TestWorkThatWasNotAppliedLosesItsPoints(t *testing.T) {
+	const all = "---"
 	withSecret := shopAnswer(t, "          ports:", "          envFrom: [{secretRef: {name: db}}]\n          ports:")
 	expectGrades(t, mustOpen(t, manifestLab), map[string]gradeCase{
 		"ConfigMap from a script": {tree{
 			"app.yaml":  shopWithout(t, "ConfigMap") + "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}",
 			"deploy.sh": "kubectl create configmap page -n shop --from-file=index.html",
-		}, all, "ConfigMap page is missing, and deploy.sh"},
+		}, all, "skipped: deploy.sh"},
 		"example of a Secret": {tree{
 			"app.yaml":            withSecret,
 			"secret.yaml.example": "apiVersion: v1\ndata:\n  A: eA==\nkind: Secret\nmetadata:\n  name: db\n",
 		}, all, "secret.yaml.example"},
-		"forgotten Secret": {tree{"app.yaml": withSecret}, "---", "needs secret/db, which does not exist"},
 		"Service from a script, and no probe": {tree{
 			"app.yaml":  shopWithout(t, "Service", "readinessProbe", "livenessProbe"),
 			"deploy.sh": "kubectl -n shop expose deployment web --port=8080 --target-port=80",
-		}, "--?+", "deploy.sh"},
+		}, "--+", "skipped: deploy.sh"},
 		"variable in a number": {tree{
 			"app.yaml": shopAnswer(t, "replicas: 2", "replicas: ${N}"),
-		}, all, "template app.yaml"},
+		}, all, "spec.replicas must be an integer, not a string"},
 		"chart": {tree{
 			"app.yaml": shopWithout(t, "Deployment"), "c/Chart.yaml": "name: c",
 			"c/templates/d.yaml": deploymentTemplate,
 		}, all, "c/templates/d.yaml"},
 		"removed API version": {tree{
 			"app.yaml": shopAnswer(t, "apps/v1", "extensions/v1beta1"),
-		}, all, "app.yaml has it in extensions/v1beta1, which Kubernetes 1.16 removed; use apps/v1"},
+		}, all, "extensions/v1beta1, which Kubernetes 1.16 removed; use apps/v1"},
 		"remote chart": {tree{
 			"app.yaml":           shopAnswer(t),
 			"kustomization.yaml": "{resources: [app.yaml], helmCharts: [{name: cache, repo: 'http://127.0.0.1:1'}]}",
-		}, all, "does not render Helm charts"},
+		}, "-?-?-?", "does not render Helm charts"},
+		"archive that cannot be read": {tree{
+			"app.yaml": shopWithout(t, "Service"), "more.rar": "Rar!",
+		}, "+-?+", "more.rar could not be read"},
 		"files of a node": {tree{
 			"app.yaml": shopAnswer(t,
 				"configMap:\n            name: page", "hostPath: {path: /vagrant/site}", "httpGet", "tcpSocket"),
 			"site/index.html": "Open for business",
-		}, "+-?-?", "site/index.html"},
+		}, "+--", ""},
 	})
 }
 
@@ -90,31 +92,20 @@ steps:
 }
 
 func TestMarksOnlyForWhatADoubtCanChange(t *testing.T) {
-	const affinity = "      affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " +
-		"{nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: Exists}]}]}}}\n      containers:"
 	const builder = "      initContainers: [{name: build, image: ada/build, " +
 		"volumeMounts: [{name: page, mountPath: /out}]}]\n      containers:"
+	const volume = "configMap:\n            name: page"
 	const noSelector = "{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, " +
 		"spec: {ports: [{port: 8080}]}}"
-	const claimVolume = "volumes:\n        - {name: d, persistentVolumeClaim: {claimName: data}}"
-	const claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop}, " +
-		"spec: {storageClassName: gp2, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"
-	const password = "          env: [{name: P, valueFrom: {secretKeyRef: {name: db, key: p}}}]\n          ports:"
-	const script = "kubectl create secret generic db --from-literal=p=x"
 	expectGrades(t, mustOpen(t, manifestLab), map[string]gradeCase{
-		"node affinity, and no Service": {
-			tree{"app.yaml": shopWithout(t, "Service", "      containers:", affinity)}, "-?--?", "own cluster",
+		"page that a program would write": {
+			tree{"app.yaml": shopAnswer(t, "      containers:", builder, volume, "emptyDir: {}")},
+			"-?-?-?", "the files of ada/build",
 		},
-		"unknown StorageClass, and no Service": {
-			tree{"app.yaml": shopWithout(t, "Service", "volumes:", claimVolume) + claim}, "-?--?", "StorageClass gp2",
+		"page that a program would write, and one replica": {
+			tree{"app.yaml": shopAnswer(t, "      containers:", builder, volume, "emptyDir: {}", "replicas: 2", "")},
+			"--?-?", "the files of ada/build",
 		},
-		"Secret from a script, and one replica": {tree{
-			"app.yaml": shopAnswer(t, "replicas: 2", "", "          ports:", password), "up.sh": script,
-		}, "--?-?", "Secret db is missing, and up.sh"},
-		"Secret of another workload, and no Service": {tree{
-			"app.yaml": shopWithout(t, "Service"), "up.sh": script,
-			"old.yaml": shopWithout(t, "Service", "namespace: shop", "namespace: old", "          ports:", password),
-		}, "+-+", "secret/db"},
 		"program that did not run, and no selector": {
 			tree{"app.yaml": shopWithout(t, "Service", "      containers:", builder) + noSelector}, "+-+", "ada/build",
 		},

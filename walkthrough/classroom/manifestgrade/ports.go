@@ -94,7 +94,7 @@ func (r *review) reportWaitingCommands(ctx context.Context) (images []string, er
 		FROM container_specs AS c JOIN all_objects AS pod USING (key), json_each(pod.json, '$.status.containerStatuses')
 		WHERE c.kind = 'Pod' AND c.json -> 'command' IS NOT NULL AND value ->> 'name' = container
 			AND value -> '$.state.running' IS NOT NULL AND pod.key IN (`+createdSQL+`)`)
-	started := r.guesses.where(imagemodel.GuessedProgram, imagemodel.GuessedFiles)
+	started := r.guesses.where(imagemodel.GuessedProgram)
 	images = slices.DeleteFunc(images, func(image string) bool {
 		hasImage := func(g imagemodel.Guess) bool { return g.Image == image }
 		return r.lab.Images.Find(image) == nil || slices.ContainsFunc(started, hasImage)

@@ -28,16 +28,16 @@ steps: [{name: get, run: kubectl exec client -- wget -qO- -T 5 web}]
 		env      = `env: [{name: PORT, value: "9000"}], `
 		envFrom  = `envFrom: [{configMapRef: {name: settings}}], `
 		declared = `ports: [{containerPort: 8080}], `
-		guessed  = "a guessed port decided"
+		stated   = "listens on port 8080"
 	)
 	expectGrades(t, l, map[string]gradeCase{
 		"literal":             {app(9000, `command: [gunicorn, --bind, ":9000"]`), "+?", "placeholder"},
 		"expanded":            {app(9000, env+`command: [gunicorn, --bind, ":$(PORT)"]`), "+?", "placeholder"},
 		"in a shell":          {app(9000, envFrom+declared+`command: [sh, -c, "shop -p $PORT"]`), "+?", "placeholder"},
 		"read by the program": {app(9000, envFrom+`args: [serve]`), "+?", "placeholder"},
-		"declared otherwise":  {app(9000, env+declared+`args: [serve]`), "-?", guessed},
-		"a Service's port":    {app(80, `command: [shop]`), "-?", guessed}, // it is in WEB_SERVICE_PORT
-		"no command":          {app(9000, env), "-", "listens on port 8080"},
+		"declared otherwise":  {app(9000, env+declared+`args: [serve]`), "-", stated},
+		"a Service's port":    {app(80, `command: [shop]`), "-", stated}, // it is in WEB_SERVICE_PORT
+		"no command":          {app(9000, env), "-", stated},
 	})
 }
 
@@ -70,7 +70,7 @@ steps: [{name: get, run: kubectl exec client -- wget -qO- -T 5 web:80}]
 		"never started": {app(8123, "command: [sleep, infinity], readinessProbe: {tcpSocket: {port: 8123}}"),
 			"-", "has not started the server"},
 		"prepared, and a probe of another port": {
-			app(8123, prepare+"readinessProbe: {tcpSocket: {port: 8050}}"), "-?", "readinessProbe is " + fact,
+			app(8123, prepare+"readinessProbe: {tcpSocket: {port: 8050}}"), "-", "readinessProbe is " + fact,
 		},
 	})
 }

@@ -66,6 +66,6 @@ func TestRecipesOfTheManual(t *testing.T) {
 		"literal password": {
 			with("envFrom: [{secretRef: {name: login}}]", "env: [{name: PASSWORD, value: tulip}]"), "+++-++", "",
 		},
-		"commands": {imperative, "++-?++-?", "Makefile"},
+		"commands": {imperative, "++-++-", "skipped: Makefile"},
 	})
 }

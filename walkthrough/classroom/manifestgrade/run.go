@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"kuberow/internal/base/fielddiff"
 	"kuberow/internal/base/lazyregexp"
@@ -52,8 +53,12 @@ func (t *planTrial) observe(
 			return nil, fmt.Errorf("criterion %q: %w", c.Name, err)
 		}
 	}
+	var f failure
+	defer func() { t.failures[c.Name] = f }()
 	if c.Run != nil {
-		parts = append(parts, t.observeCommands(c, t.steps[first:]))
+		seen, count := t.observeCommands(c, t.steps[first:])
+		parts = append(parts, seen)
+		f.steps = first + count
 	}
 	if c.Expect == nil {
 		return parts, nil
@@ -65,6 +70,7 @@ func (t *planTrial) observe(
 	if err := cmp.Or(names.Err(), err); err != nil {
 		return nil, err
 	}
+	f.isCertain = t.failsForCertain(outcomes)
 	for _, outcome := range outcomes {
 		t.doubt = cmp.Or(t.doubt, outcome.Doubt)
 		parts = append(parts, t.observeObject(outcome))
@@ -75,7 +81,8 @@ func (t *planTrial) observe(
 // defaultedContainer is kubectl's note about its choice, whose names must not count as the command's output.
 var defaultedContainer = lazyregexp.New(`^Defaulted container .*(\n|$)`)
 
-func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult) criteria.Observation {
+// observeCommands also counts the commands up to the first that fails. If none does, the count is 0.
+func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult) (criteria.Observation, int) {
 	var output string
 	for i, s := range commands {
 		output = defaultedContainer().ReplaceAllString(s.Output, "")
@@ -94,10 +101,10 @@ func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult)
 			continue
 		}
 		heading := []criteria.Line{{Text: "`" + excerpt(s.quoted) + "` " + problem + ":"}}
-		lines := slices.Concat(heading, outputLines(output), t.bindingLines(s))
-		return criteria.Observation{Failed: true, Lines: lines}
+		lines := slices.Concat(heading, outputLines(output), t.bindingLines(s), t.unparsedLines(s))
+		return criteria.Observation{Failed: true, Lines: lines}, i + 1
 	}
-	return criteria.Observation{Lines: []criteria.Line{{Text: excerpt(strings.Join(strings.Fields(output), " "))}}}
+	return criteria.Observation{Lines: []criteria.Line{{Text: excerpt(strings.Join(strings.Fields(output), " "))}}}, 0
 }
 
 // bindingLines lists the student's bindings that name the user as whom a command ran.
@@ -111,6 +118,23 @@ func (t *planTrial) bindingLines(s StepResult) (lines []criteria.Line) {
 		}
 	}
 	return lines[:min(len(lines), criteria.MaxDifferences)]
+}
+
+// unparsedLines lists the documents that do not parse, and whose object a failed command names.
+func (t *planTrial) unparsedLines(s StepResult) (lines []criteria.Line) {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' }
+	words := strings.FieldsFunc(s.Command, isSeparator)
+	for _, u := range t.unparsed {
+		if slices.Contains(words, u.Name) {
+			lines = append(lines, unparsedLine(u))
+		}
+	}
+	return lines[:min(len(lines), criteria.MaxDifferences)]
+}
+
+func unparsedLine(u manifests.Unparsed) criteria.Line {
+	what := strings.TrimSpace(cmp.Or(u.Kind, "The object") + " " + u.Name)
+	return criteria.Line{Place: u.Place, Text: excerpt(what) + " was not applied, because it does not parse."}
 }
 
 // outputLines keeps the start of a long output, and its end, where an error would be.
@@ -127,29 +151,46 @@ func outputLines(output string) (lines []criteria.Line) {
 	return lines
 }
 
+// observeObject names a definition that was not applied, in place of an unrelated object that is closest.
 func (t *planTrial) observeObject(outcome criteria.Outcome) criteria.Observation {
+	seen := outcome.Observation(t.locate)
 	for _, e := range outcome.Wanted {
-		isFound := outcome.Object != nil && outcome.Object.Name == e.Name()
-		if rejected, found := t.rejected(e); found && !isFound {
-			line := criteria.Line{Place: rejected.Locate(nil, nil).Place, Text: rejected.Ref() + " was rejected."}
+		if outcome.Object != nil && outcome.Object.Name == e.Name() {
+			continue
+		}
+		line, isMeant := t.unapplied(e)
+		switch {
+		case line.Text == "":
+		case isMeant || outcome.Object == nil:
 			return criteria.Observation{Failed: true, Lines: []criteria.Line{line}}
+		default:
+			seen.Lines = append(seen.Lines, line)
+			return seen
 		}
 	}
-	return outcome.Observation(t.locate)
+	return seen
 }
 
-// rejected returns the definition of an expected object that the server did not accept.
-func (t *planTrial) rejected(e *criteria.Expectation) (manifests.Object, bool) {
-	applied := func(kind string) bool {
-		return slices.ContainsFunc(t.applied, func(o manifests.Object) bool { return o.GetKind() == kind })
-	}
-	for _, r := range t.rejections {
-		isMeant := r.Object.GetName() == e.Name() || e.Name() == "" && !applied(e.Kind)
-		if r.Object.GetKind() == e.Kind && isMeant {
-			return r.Object, true
+// unapplied describes a definition that may be the expected object, but does not parse or was rejected.
+// It prefers one that has the expected name.
+func (t *planTrial) unapplied(e *criteria.Expectation) (line criteria.Line, hasName bool) {
+	consider := func(kind, name string, describe func() criteria.Line) {
+		hasKind := kind == e.Kind || kind == "" || e.Kind == "Pod" && manifests.IsWorkload(kind)
+		isNamed := name != "" && name == e.Name()
+		if hasKind && !hasName && (isNamed || line.Text == "" && (name == "" || e.Name() == "")) {
+			line = describe()
+			hasName = isNamed
 		}
 	}
-	return manifests.Object{}, false
+	for _, o := range t.rejections {
+		consider(o.GetKind(), o.GetName(), func() criteria.Line {
+			return criteria.Line{Place: o.Locate(nil, nil).Place, Text: o.Ref() + " was rejected."}
+		})
+	}
+	for _, u := range t.unparsed {
+		consider(u.Kind, u.Name, func() criteria.Line { return unparsedLine(u) })
+	}
+	return line, hasName
 }
 
 // locate returns the place of a difference in the student's files. That of a pod is in its workload's template.

@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"kuberow/walkthrough/classroom/internal/manifests"
 )
 
 const claimManifests = `
@@ -42,15 +40,14 @@ func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
 		"curl":     {initially("nginx", "curl -f https://example.org"), "+++", "download from example.org"},
 		"content":  {initially("busybox", "wget -O- example.org | grep Example"), marked, "files of busybox"},
 		"internal": {initially("busybox", "wget db.shop"), "---", "bad address"},
-		"outside":  {initially("busybox", "wget host.minikube.internal"), marked, "outside the cluster"},
-		"label":    {with("nodeSelector: {disk: mine}"), marked, "own cluster"},
-		"second":   {with("nodeSelector: {disk: mine}") + with("hostname: a\n      schedulerName: b"), marked, "own cluster"},
+		"outside":  {initially("busybox", "wget host.minikube.internal"), "---", "bad address"},
+		"label":    {with("nodeSelector: {disk: mine}"), "---", "disk"},
 		"local":    {claiming("kubernetes.io/no-provisioner") + localVolumeManifest, "+++", "read as node-1"},
-		"nodename": {with("nodeName: minikube"), marked, "share a node"},
-		"sealed":   {sealed, marked, "no add-on ran for SealedSecret shop/key"},
+		"nodename": {with("nodeName: minikube"), "---", "minikube"},
+		"sealed":   {sealed, "---", "secret/key"},
 		"minikube": {claiming("k8s.io/minikube-hostpath"), "+++", ""},
 		"kind":     {claiming("rancher.io/local-path"), "---", "Selector is not supported"},
-		"cloud":    {claiming("ebs.csi.aws.com"), marked, "ebs.csi.aws.com is likely not installed"},
+		"cloud":    {claiming("ebs.csi.aws.com"), "---", "ebs.csi.aws.com is likely not installed"},
 	}
 	answers := map[string]string{}
 	for student, c := range cases {
@@ -68,35 +65,5 @@ func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
 		if outcome(&h) != want.outcome || !strings.Contains(feedback, want.feedback) {
 			t.Errorf("%s: got %s, want %s with %q\n%s", h.Student, outcome(&h), want.outcome, want.feedback, feedback)
 		}
-	}
-}
-
-// A pod that fits no node is tried again, because it may fit the nodes of the student's own cluster.
-func TestGradingOnAnyNode(t *testing.T) {
-	planOf := func(t *testing.T, spec string) manifests.Plan {
-		t.Helper()
-		pod := "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {" + spec + "}}"
-		files := manifests.Files{Content: map[string][]byte{"pod.yaml": []byte(pod)}}
-		set, err := manifests.Parse(files, manifests.Options{})
-		must(t, err)
-		plans, _ := set.Plans()
-		return plans[0]
-	}
-	affinity := func(terms string) string {
-		return "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [" +
-			terms + "]}}}"
-	}
-	const ownNode = "{matchExpressions: [{key: disk, operator: Exists}]}"
-	const everyNode = "{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}"
-	for name, c := range map[string]struct{ spec, want string }{
-		"node name":     {"hostname: a, nodeName: minikube", "hostname: a"},
-		"node selector": {"hostname: a, nodeSelector: {disk: mine}", "hostname: a"},
-		"node affinity": {affinity(ownNode), affinity(ownNode + ", " + everyNode)},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if got := planOf(t, c.spec).OnAnyNode(); !got.Equal(planOf(t, c.want)) {
-				t.Errorf("got the spec %v, want %s", got[0][0].Object["spec"], c.want)
-			}
-		})
 	}
 }

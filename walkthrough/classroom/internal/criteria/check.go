@@ -10,6 +10,7 @@ import (
 
 	"kuberow/internal/base/fielddiff"
 	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/classroom/internal/typo"
 )
 
 // check returns an error if no value of a shape can match a node. It also turns the scalars of built-in string
@@ -61,7 +62,7 @@ func suggestField(key string, s shape) string {
 		return "; it can only stand in place of a list, or around an object, as in {count: 2, of: {kind: Pod}}"
 	}
 	for _, name := range append(slices.Sorted(maps.Keys(s.fields())), "anyOf") {
-		if isTypo(key, name) {
+		if typo.Is(key, name) {
 			return "; did you mean " + name + "?"
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
+	"kuberow/walkthrough/classroom/internal/typo"
 )
 
 // An Expectation is part of an object.
@@ -67,7 +68,7 @@ func (e *Expectation) findKind() error {
 	}
 	kind := e.pattern.at("kind")
 	for _, r := range builtInResources() {
-		if isTypo(e.Kind, r.Kind) || e.Kind == r.Name || slices.Contains(r.ShortNames, e.Kind) {
+		if typo.Is(e.Kind, r.Kind) || e.Kind == r.Name || slices.Contains(r.ShortNames, e.Kind) {
 			return kind.errorf("unknown kind %s; write %s, or add the apiVersion of a custom kind", e.Kind, r.Kind)
 		}
 	}
@@ -163,31 +164,4 @@ func (e *Expectation) resolved(replace func(string) string, objects named) *Expe
 		return objects.replace(replace(text), isPattern)
 	}, false)
 	return &c
-}
-
-// isTypo reports whether two words differ only in case, and in at most one edit for every five letters.
-func isTypo(a, b string) bool {
-	longest := max(len(a), len(b))
-	return longest <= maxName && editDistance(strings.ToLower(a), strings.ToLower(b)) <= longest/5
-}
-
-// editDistance counts insertions, deletions, replacements and swaps of adjacent bytes.
-func editDistance(a, b string) int {
-	d := make([][]int, len(a)+1)
-	for i := range d {
-		d[i] = make([]int, len(b)+1)
-		for j := range d[i] {
-			switch {
-			case i == 0 || j == 0:
-				d[i][j] = i + j
-			case a[i-1] == b[j-1]:
-				d[i][j] = d[i-1][j-1]
-			case i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]:
-				d[i][j] = 1 + min(d[i-2][j-2], d[i-1][j], d[i][j-1])
-			default:
-				d[i][j] = 1 + min(d[i-1][j-1], d[i-1][j], d[i][j-1])
-			}
-		}
-	}
-	return d[len(a)][len(b)]
 }

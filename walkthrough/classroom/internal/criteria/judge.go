@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kuberow/api/encryption"
+	"kuberow/walkthrough/classroom/internal/typo"
 )
 
 // A judge compares conditions with one state of a cluster.
@@ -180,7 +181,7 @@ func nameDistance(want, got string) int {
 	switch {
 	case want == "" || want == got:
 		return sameName
-	case got != "" && (strings.Contains(want, got) || strings.Contains(got, want) || isTypo(want, got)):
+	case got != "" && (strings.Contains(want, got) || strings.Contains(got, want) || typo.Is(want, got)):
 		return similarName
 	}
 	return otherName

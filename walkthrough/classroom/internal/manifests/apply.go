@@ -27,18 +27,12 @@ import (
 type Client struct {
 	*kubernetes.Clientset
 	Findings   []Finding
-	Rejections []Rejection
+	Rejections []Object
 	Applied    []Object
 
 	dynamic      *dynamic.DynamicClient
 	resources    map[schema.GroupVersionKind]metav1.APIResource
 	foreignNodes []string // see moveVolume
-}
-
-// A Rejection is a definition that the API server did not accept.
-type Rejection struct {
-	Object Object
-	Err    error
 }
 
 // NewClient connects to the cluster of a kubeconfig.
@@ -133,9 +127,9 @@ func (c *Client) accepted(ctx context.Context, definitions []Object, dryRun []st
 		case unreachable(err):
 			return nil, err
 		default:
-			c.report(Rejected, o.File, o.Ref()+": "+err.Error())
+			c.Findings = append(c.Findings, o.explain(err)...)
 			if !apierrors.IsForbidden(err) { // which depends on the other objects, such as a quota
-				c.Rejections = append(c.Rejections, Rejection{o, err})
+				c.Rejections = append(c.Rejections, o)
 			}
 		}
 	}
@@ -149,14 +143,16 @@ func (c *Client) write(ctx context.Context, o Object, dryRun []string) error {
 		return errors.New("the annotations " + simulate.Prefix + "* are not allowed in a submission")
 	}
 	if removal := o.removal(); removal != "" {
-		return errors.New("it has the API version " + removal)
+		return o.mistakeAt("apiVersion", "it has the API version "+removal)
 	}
 	kind := o.GroupVersionKind()
 	resource, err := c.resourceOf(kind)
-	if err != nil {
+	if errors.Is(err, errUnknownKind) {
+		return o.unknownKind()
+	} else if err != nil {
 		return err
 	}
-	if err := checkMetadata(text); err != nil {
+	if err := o.checkMetadata(text); err != nil {
 		return err
 	}
 	object := o.DeepCopy()
@@ -183,16 +179,18 @@ func (c *Client) write(ctx context.Context, o Object, dryRun []string) error {
 
 // checkMetadata rejects what kubectl does before it sends a request. Such an object may have no valid URL, so the
 // server's error would be about the HTTP method.
-func checkMetadata(text string) error {
+func (o Object) checkMetadata(text string) error {
 	var object metav1.PartialObjectMetadata
 	if err := json.Unmarshal([]byte(text), &object); err != nil {
 		return err
 	}
 	if object.Name == "" && object.GenerateName == "" {
-		return errors.New("resource name may not be empty (metadata.name is not set)")
+		return o.mistakeAt("metadata.name", "resource name may not be empty (metadata.name is not set)")
 	}
 	return nil
 }
+
+var errUnknownKind = errors.New("unknown kind")
 
 func (c *Client) resourceOf(kind schema.GroupVersionKind) (metav1.APIResource, error) {
 	if resource, found := c.resources[kind]; found {
@@ -210,5 +208,5 @@ func (c *Client) resourceOf(kind schema.GroupVersionKind) (metav1.APIResource, e
 			}
 		}
 	}
-	return metav1.APIResource{}, fmt.Errorf("no matches for kind %q in version %q", kind.Kind, kind.GroupVersion())
+	return metav1.APIResource{}, errUnknownKind
 }

@@ -105,7 +105,7 @@ func TestFindingsSayHowToSaveTheFile(t *testing.T) {
 		strings.ReplaceAll(pod+"--- x\n"+pod, "\n", "\r\n"): "separator: x",
 	} {
 		got := fmt.Sprint(parse(t, One(writeTree(t, tree{"a.yaml": text})), Options{}).Findings)
-		if !strings.Contains(got, ": a.yaml: ") || !strings.Contains(got, want) {
+		if !strings.Contains(got, ": a.yaml:") || !strings.Contains(got, want) {
 			t.Errorf("%q: got %s, want %q", text, got, want)
 		}
 	}
@@ -116,6 +116,7 @@ func TestObjectsAreLocatedWithAnyLineEnding(t *testing.T) {
 	const inJSON = `{"apiVersion": "v1", "kind": "Pod",` + "\n" + `"metadata": {"name": "p"}}` + "\n"
 	for text, want := range map[string][]int{
 		"---\n" + pod + "---\n---\n# note\n" + pod: {2, 9},
+		"\uFEFF" + pod + "---\n\uFEFF" + pod:       {1, 6},
 		"\n" + inJSON + "\n" + inJSON:              {2, 5},
 	} {
 		for _, ending := range []string{"\n", "\r\n"} {

@@ -84,11 +84,16 @@ func yamlDocument(text []byte, linesBefore int) document {
 		d.err = errEncoding
 		return d
 	}
-	// Parse again in its place, so that the error counts lines from the start of the file.
-	if _, d.err = yamllimit.ToJSON(append(bytes.Repeat([]byte("\n"), linesBefore), text...)); d.err == nil {
+	if _, d.err = yamllimit.ToJSON(d.inPlace()); d.err == nil {
 		d.err = err
 	}
 	return d
+}
+
+// inPlace returns the text after empty lines, so that a parser counts lines from the start of the file. Each part of a
+// joined file may have a byte order mark, which a parser accepts only at the start.
+func (d *document) inPlace() []byte {
+	return append(bytes.Repeat([]byte("\n"), d.linesBefore), bytes.TrimPrefix(d.text, []byte("\uFEFF"))...)
 }
 
 // jsonDocuments reads a series of JSON values, which is not valid YAML. They end at an offset, and ok means that

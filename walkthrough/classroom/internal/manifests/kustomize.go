@@ -58,14 +58,14 @@ func (s *Set) addKustomizations(names []string) (used map[string]bool, failed []
 			failed = append(failed, r)
 		}
 		for _, d := range documents(r.output) {
-			s.objects = append(s.objects, s.objectsIn(r.name, d.value)...)
+			s.objects = append(s.objects, s.objectsIn(r.name, nil, d.value)...)
 		}
 	}
 	return used, failed
 }
 
 // rejectKustomization tells the student's mistakes from what only the grader cannot build. Kustomize flattens its
-// errors to text, so this looks at the files that it read and missed.
+// errors to text, so this looks at the files that it read.
 func (s *Set) rejectKustomization(r kustomizeRun) {
 	for _, name := range r.files.read {
 		if feature := s.disabledFeature(name); feature != "" {
@@ -75,16 +75,6 @@ func (s *Set) rejectKustomization(r kustomizeRun) {
 		}
 	}
 	s.report(Rejected, r.name, strings.ReplaceAll(r.err.Error(), mountPoint+"/", ""))
-	for _, name := range r.files.missed { // such as a .env that stays out of Git
-		base := path.Base(name)
-		i := slices.IndexFunc(s.texts, func(t text) bool {
-			return strings.HasPrefix(path.Base(t.file), base) || strings.Contains(t.content, base)
-		})
-		if i >= 0 && !slices.Contains(kustomizationNames, base) {
-			reason := fmt.Sprintf("%s needs the file %s, which %s names", r.name, name, s.texts[i].file)
-			s.unbuilt = append(s.unbuilt, reason)
-		}
-	}
 }
 
 // remotePath matches a URL, or the host with which Kustomize lets one begin.

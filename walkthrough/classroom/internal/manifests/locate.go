@@ -1,7 +1,6 @@
 package manifests
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,19 +27,14 @@ type Location struct {
 
 // Locate finds a field of the object in its files. stored is the value that the cluster has, or nil.
 func (o Object) Locate(field fielddiff.Path, stored any) Location {
-	if o.set == nil {
-		return Location{}
-	}
 	var places []place
 	inputs := o.set.inputs[o.File]
 	for _, file := range append([]string{o.File}, inputs...) {
-		for _, root := range yamlObjects(decodeText(o.set.files.Content[file])) {
-			if o.isWrittenIn(root, inputs != nil) {
-				places = append(places, follow(file, root, field))
-				if o.GetKind() == "Secret" && len(field) > 0 && field[0].Name == "data" {
-					plain := append(fielddiff.Path{{Name: "stringData"}}, field[1:]...)
-					places = append(places, follow(file, root, plain))
-				}
+		for _, root := range o.definitionsIn(file) {
+			places = append(places, follow(file, root, field))
+			if o.GetKind() == "Secret" && len(field) > 0 && field[0].Name == "data" {
+				plain := append(fielddiff.Path{{Name: "stringData"}}, field[1:]...)
+				places = append(places, follow(file, root, plain))
 			}
 		}
 	}
@@ -55,6 +49,20 @@ func (o Object) Locate(field fielddiff.Path, stored any) Location {
 		return Location{Place: o.File}
 	}
 	return Location{fmt.Sprintf("%s:%d", best.file, best.line), best.value == nil && inputs == nil}
+}
+
+// definitionsIn returns the documents and items of a file that define or patch the object.
+func (o Object) definitionsIn(file string) []*yamlv3.Node {
+	isKustomized := o.document == nil
+	isOther := func(root *yamlv3.Node) bool { return !o.isWrittenIn(root, isKustomized) }
+	if isKustomized {
+		return slices.DeleteFunc(yamlObjects(decodeText(o.set.files.Content[file])), isOther)
+	}
+	roots := o.document.nodes()
+	if len(roots) > 1 {
+		return slices.DeleteFunc(roots, isOther)
+	}
+	return roots // even if its name is missing or invalid
 }
 
 // isOverridden reports whether a kustomization has replaced a scalar. The server only rewrites quantities.
@@ -89,15 +97,19 @@ func (o Object) isWrittenIn(root *yamlv3.Node, isKustomized bool) bool {
 // yamlObjects returns the documents of a file and the items of its lists, with lines that count from the file's start.
 func yamlObjects(text []byte) (roots []*yamlv3.Node) {
 	for _, d := range documents(text) {
-		padding := bytes.Repeat([]byte("\n"), d.linesBefore)
-		var parsed yamlv3.Node
-		if d.err != nil || yamlv3.Unmarshal(append(padding, d.text...), &parsed) != nil || parsed.Content == nil {
-			continue
-		}
-		roots = append(roots, parsed.Content[0])
-		if _, items := fieldOf(parsed.Content[0], "items"); items != nil {
-			roots = append(roots, items.Content...)
-		}
+		roots = append(roots, d.nodes()...)
+	}
+	return roots
+}
+
+func (d *document) nodes() []*yamlv3.Node {
+	var parsed yamlv3.Node
+	if d.err != nil || yamlv3.Unmarshal(d.inPlace(), &parsed) != nil || parsed.Content == nil {
+		return nil
+	}
+	roots := []*yamlv3.Node{parsed.Content[0]}
+	if _, items := fieldOf(parsed.Content[0], "items"); items != nil {
+		roots = append(roots, items.Content...)
 	}
 	return roots
 }

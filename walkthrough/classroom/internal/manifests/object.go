@@ -25,8 +25,9 @@ type Object struct {
 	*unstructured.Unstructured
 	File string
 
-	defaultNamespace bool // the manifest names none
-	set              *Set // nil for a stand-in
+	defaultNamespace bool      // the manifest names none
+	document         *document // nil for the output of a kustomization
+	set              *Set
 }
 
 var clusterScoped = sync.OnceValue(func() map[schema.GroupKind]bool {
@@ -37,8 +38,8 @@ var clusterScoped = sync.OnceValue(func() map[schema.GroupKind]bool {
 	return kinds
 })
 
-func (s *Set) newObject(file string, u *unstructured.Unstructured) Object {
-	o := Object{Unstructured: u, File: file, set: s}
+func (s *Set) newObject(file string, d *document, u *unstructured.Unstructured) Object {
+	o := Object{Unstructured: u, File: file, document: d, set: s}
 	namespace, _, _ := unstructured.NestedFieldNoCopy(u.Object, "metadata", "namespace")
 	if clusterScoped()[o.GroupVersionKind().GroupKind()] {
 		o.SetNamespace("")
@@ -124,6 +125,11 @@ func (o Object) RoleFor(users []string) string {
 	}
 	return ""
 }
+
+// IsWorkload reports whether objects of a kind run containers.
+func IsWorkload(kind string) bool { return slices.Contains(workloadKinds, kind) }
+
+var workloadKinds = strings.Fields("Pod Deployment StatefulSet DaemonSet ReplicaSet ReplicationController Job CronJob")
 
 // pod returns the fields of the object's pod template, or its own if it is a pod.
 func (o Object) pod() map[string]any {

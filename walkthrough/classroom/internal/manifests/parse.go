@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textfile"
 	"kuberow/walkthrough/classroom/internal/folder"
 )
 
@@ -19,14 +21,13 @@ type Options struct {
 	Folder    string // if set, only what is inside a folder of this name counts
 	Namespace string // for objects that name none; empty means default
 
-	// What the lab handed out is not the student's work.
-	Task     string
-	Starters [][]byte
+	Starters [][]byte // what the lab handed out, which is not the student's work
 }
 
 // A Set is what Parse found in a submission.
 type Set struct {
 	Findings []Finding
+	Unparsed []Unparsed
 
 	options  Options
 	files    Files
@@ -38,15 +39,14 @@ type Set struct {
 
 	inputs map[string][]string // the files that each kustomization reads
 
-	// What was not applied, and may explain a Lack.
-	drafts   []draft
-	texts    []text
-	unbuilt  []string // why a file, which may hold anything, could not be processed
-	taskCode []string
+	unbuilt []string // why the grader could not process a file, which may hold anything
 }
 
+const notApplied = "documents, scripts, examples and backups are not applied"
+
 var (
-	dataExtensions = []string{".yaml", ".yml", ".json"}
+	dataExtensions   = []string{".yaml", ".yml", ".json"}
+	scriptExtensions = []string{".sh", ".bash", ".ps1", ".bat", ".cmd"}
 	// Files with these extensions are not applied even if they parse.
 	inertExtensions = []string{".md", ".sh", ".bak", ".old", ".orig", ".save", ".example", ".sample", ".disabled"}
 
@@ -62,10 +62,11 @@ var (
 // Parse finds the objects in a submission. It fails only if the submission exceeds a limit.
 // While it builds a kustomization, the whole process can neither find programs nor use the default HTTP client.
 func Parse(files Files, options Options) (*Set, error) {
-	s := &Set{options: options, files: files, rejected: map[string]bool{}, taskCode: codeOf(options.Task)}
+	s := &Set{options: options, files: files, rejected: map[string]bool{}}
 	for _, name := range slices.Sorted(maps.Keys(files.Unread)) {
-		s.report(Skipped, name, files.Unread[name].Error())
-		if s.inScope(name) {
+		err := files.Unread[name]
+		s.report(Skipped, name, err.Error())
+		if s.inScope(name) && !errors.Is(err, errLink) && !errors.Is(err, errFileSize) { // the manual rules these out
 			s.unbuilt = append(s.unbuilt, name+" could not be read")
 		}
 	}
@@ -94,6 +95,14 @@ func Parse(files Files, options Options) (*Set, error) {
 func (s *Set) Empty() bool {
 	rejected := slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Type == Rejected })
 	return len(s.objects)+len(s.unlisted) == 0 && !rejected
+}
+
+// Unfinished returns a kustomization or file that the grader could not process and that may hold anything, or "".
+func (s *Set) Unfinished() string {
+	if len(s.unbuilt) == 0 {
+		return ""
+	}
+	return s.unbuilt[0]
 }
 
 func (s *Set) report(kind, subject, message string) {
@@ -132,7 +141,7 @@ func (s *Set) exclusion(name string) string {
 }
 
 func resemblesManifest(text []byte) bool {
-	text = withoutNULs(text)
+	text = textfile.PlainSpaces(withoutNULs(text))
 	return metadataField().Match(text) && kindField().Match(text)
 }
 
@@ -148,41 +157,29 @@ func (s *Set) addFile(name string) {
 		if isData {
 			s.report(Skipped, name, reason)
 		}
-		if !s.inScope(name) { // an earlier assignment may have left objects in the student's cluster
-			s.addText(name, text, true)
-		}
 		return
 	}
 	hasVersion := bytes.Contains(withoutNULs(text), []byte("apiVersion"))
 	chart := s.enclosing(name, "Chart.yaml")
 	switch {
 	case chart != "" && strings.HasPrefix(name, path.Join(path.Dir(chart), "templates")+"/"):
-		s.addTemplate(name, path.Dir(chart), text)
-		return
+		if resemblesManifest(text) {
+			s.report(Skipped, name, "a Helm template; render the chart first")
+		}
 	case !isData && (!hasVersion || !resemblesManifest(text)):
+		if hasExtension(name, scriptExtensions) || path.Base(name) == "Makefile" {
+			s.report(Skipped, name, notApplied)
+		}
 	case !hasVersion && !bytes.Contains(text, []byte("kind")):
 		s.report(Skipped, name, "not a manifest")
 	case hasExtension(name, inertExtensions) || folder.IsLeftover(name, nil):
-		s.report(Skipped, name, "documents, scripts, examples and backups are not applied")
+		s.report(Skipped, name, notApplied)
 	default:
-		text = s.addDocuments(name, text, isData)
-	}
-	if chart == "" || !isData { // a chart's values matter only to its templates
-		s.addText(name, text, false)
+		s.addDocuments(name, text, isData)
 	}
 }
 
-func (s *Set) addTemplate(name, chart string, text []byte) {
-	if resemblesManifest(text) {
-		s.report(Skipped, name, "a Helm template; render the chart first")
-	}
-	for _, document := range separator().Split(string(text), -1) {
-		s.addDraft(draft{file: name, chart: chart}, []byte(document))
-	}
-}
-
-// addDocuments returns the documents that are not meant as objects.
-func (s *Set) addDocuments(name string, text []byte, isData bool) (rest []byte) {
+func (s *Set) addDocuments(name string, text []byte, isData bool) {
 	if separatorWithCR().Match(text) {
 		s.report(Skipped, name, "kubectl cannot split documents whose lines end in CR alone; save it with LF or CRLF")
 	}
@@ -190,27 +187,18 @@ func (s *Set) addDocuments(name string, text []byte, isData bool) (rest []byte) 
 	for _, d := range documents(text) {
 		switch {
 		case d.err == nil:
-			found := s.objectsIn(name, d.value)
-			objects = append(objects, found...)
-			fields, _ := d.value.(map[string]any)
-			if found == nil && fields["metadata"] == nil {
-				rest = append(rest, d.text...)
-			}
+			objects = append(objects, s.objectsIn(name, &d, d.value)...)
 		case !resemblesManifest(d.text):
 			s.report(Skipped, name, "not a manifest: "+d.err.Error())
-			rest = append(rest, d.text...)
 		case bytes.Contains(d.text, []byte("{{")):
 			s.report(Skipped, name, "a template, or invalid: "+d.err.Error())
-			s.addDraft(draft{file: name}, d.text)
-			if !kindLine().Match(d.text) { // the objects are nested, as in a playbook
-				rest = append(rest, d.text...)
+			if kindLine().Match(d.text) { // otherwise the objects are nested, as in a playbook
+				s.addUnparsed(d.placeIn(name), d.text)
 			}
 		case isData:
-			s.report(Rejected, name, d.err.Error())
-			s.addDraft(draft{file: name, invalid: !brokenByVariables(d.text)}, d.text)
+			s.rejectSyntax(name, &d)
 		default:
 			s.report(Skipped, name, "not a YAML or JSON file")
-			rest = append(rest, d.text...)
 		}
 	}
 	kustomization := s.enclosing(name, kustomizationNames...)
@@ -219,17 +207,17 @@ func (s *Set) addDocuments(name string, text []byte, isData bool) (rest []byte) 
 		if len(objects) > 0 {
 			s.report(Skipped, name, "not in the output of "+kustomization)
 		}
-		return rest
+		return
 	}
 	if objects != nil {
 		s.graded[name] = true
 	}
 	s.objects = append(s.objects, objects...)
-	return rest
 }
 
-// objectsIn returns the object that a document defines, or the items of a list.
-func (s *Set) objectsIn(name string, value any) (objects []Object) {
+// objectsIn returns the object that a document defines, or the items of a list. The output of a kustomization has
+// no document.
+func (s *Set) objectsIn(name string, d *document, value any) (objects []Object) {
 	fields, _ := value.(map[string]any)
 	u := &unstructured.Unstructured{Object: fields}
 	_, hasMetadata := fields["metadata"]
@@ -241,15 +229,16 @@ func (s *Set) objectsIn(name string, value any) (objects []Object) {
 		s.report(Skipped, name, "a tool's configuration ("+u.GetAPIVersion()+" "+u.GetKind()+")")
 	case hasItems && strings.HasSuffix(u.GetKind(), "List"):
 		for _, item := range items {
-			objects = append(objects, s.objectsIn(name, item)...)
+			objects = append(objects, s.objectsIn(name, d, item)...)
 		}
 	case hasVersion && hasKind:
-		return []Object{s.newObject(name, u)}
+		return []Object{s.newObject(name, d, u)}
 	case hasMetadata && hasKind:
-		s.report(Rejected, name, "apiVersion not set")
-		s.drafts = append(s.drafts, draft{file: name, kind: u.GetKind(), name: u.GetName(), invalid: true})
+		s.rejectDocument(name, d, notSet("apiVersion", fields))
 	case hasMetadata && hasVersion:
-		s.report(Rejected, name, "kind not set")
+		s.rejectDocument(name, d, notSet("kind", fields))
+	case d.oddSpace(name) != nil && resemblesManifest(d.text):
+		s.rejectDocument(name, d, "not an object")
 	default:
 		s.report(Skipped, name, "not a manifest")
 	}

@@ -90,9 +90,10 @@ func TestParse(t *testing.T) {
 		"readme": {files: tree{"README.md": "```\n" + pod + "```"}, finding: "skipped: README.md"},
 		"syntax": {
 			files:   tree{"a.yml": pod + "---\n" + pod + "   x: y"},
-			objects: "p", finding: "rejected: a.yml: yaml: line 10",
+			objects: "p", finding: "rejected: a.yml:10: invalid YAML",
 		},
-		"no version": {files: tree{"a.yml": pod[1:]}, finding: "rejected: a.yml: apiVersion not set"},
+		"no version": {files: tree{"a.yml": pod[1:]}, finding: `rejected: a.yml:1: apiVersion not set; did you mean`},
+		"script":     {files: tree{"up.sh": "kubectl create ns a"}, finding: "skipped: up.sh"},
 		"large file": {files: tree{"a.yml": strings.Repeat("#", maxFileBytes+1)}, finding: "4 MiB"},
 		"image": {
 			files:   tree{"a.yml": pod + "spec: {containers: [{image: '${REGISTRY}/app:<tag>'}]}"},
@@ -117,6 +118,15 @@ func TestParse(t *testing.T) {
 				t.Errorf("findings %s, want %q", got, c.finding)
 			}
 		})
+	}
+}
+
+func TestStarterFileGivesWay(t *testing.T) {
+	starter := object("Pod", "p")
+	files := tree{"a.yaml": starter, "b.yaml": starter + "spec: {}"}
+	plans, _ := parse(t, One(writeTree(t, files)), Options{Starters: [][]byte{[]byte(starter)}}).Plans()
+	if len(plans) != 1 || plans[0][0][0].File != "b.yaml" {
+		t.Errorf("got %v, want one plan with b.yaml", plans)
 	}
 }
 

@@ -5,19 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/model/imagemodel"
 )
 
 // A Plan is one way to apply a submission. Each entry has the distinct definitions of one object, of which the first
 // that the server accepts is applied.
 type Plan [][]Object
-
-// An Alternative is a plan that the student may have meant.
-type Alternative struct {
-	Plan   Plan
-	Reason string
-}
 
 // kindOrder puts what admission and containers read before the pods, and what could block other writes last.
 // Other kinds take the place of the asterisk.
@@ -96,6 +89,9 @@ func (s *Set) Plans() (plans []Plan, complete bool) {
 	return plans, complete
 }
 
+// Reject takes a definition that the API server has rejected out of the choices of [Set.Plans].
+func (s *Set) Reject(o Object) { s.rejected[o.canonical()] = true }
+
 func partition(objects []Object, matches func(Object) bool) (matching, others []Object) {
 	for _, o := range objects {
 		if matches(o) {
@@ -133,75 +129,4 @@ func (p Plan) Contradicted(images imagemodel.Descriptions) (names []string) {
 		}
 	}
 	return names
-}
-
-// Equal reports whether two plans have the same definitions in the same order.
-func (p Plan) Equal(other Plan) bool {
-	return slices.CompareFunc(slices.Concat(p...), slices.Concat(other...), compareContent) == 0
-}
-
-// edited passes a copy of each object to edit.
-func (p Plan) edited(edit func(Object)) Plan {
-	objects := slices.Concat(p...)
-	for i, original := range objects {
-		objects[i].Unstructured = original.DeepCopy()
-		edit(objects[i])
-	}
-	return group(objects)
-}
-
-// Alternatives returns other ways in which the student may have applied the files of a plan. labWords are the words
-// of the lab's query and steps.
-func (s *Set) Alternatives(p Plan, labWords []string) (all []Alternative) {
-	if len(s.unlisted) > 0 {
-		var files []string
-		for _, o := range s.unlisted {
-			files = append(files, o.File)
-		}
-		all = append(all, Alternative{
-			Plan:   group(append(slices.Concat(p...), byContent(s.unlisted)...)),
-			Reason: "it passes with what the kustomization leaves out: " + strings.Join(slices.Compact(files), ", "),
-		})
-	}
-	if single, user := p.onOneNode(); user != "" {
-		reason := "it passes if all pods share a node, as on minikube; this cluster has three, so check " + user
-		all = append(all, Alternative{Plan: single, Reason: reason})
-	}
-	namespace, file := s.otherNamespace(labWords)
-	moved := p.edited(func(o Object) {
-		if o.defaultNamespace && namespace != "" {
-			o.SetNamespace(namespace)
-		}
-	})
-	if !moved.Equal(p) {
-		reason := "it passes in the namespace " + namespace + ", which " + file + " names"
-		all = append(all, Alternative{Plan: moved, Reason: reason})
-	}
-	return all
-}
-
-var (
-	namedNamespace = lazyregexp.New(`(?:\s-n|\bns|(?i:\bnamespace))["']?[ \t=:]+["']?([a-z0-9][-a-z0-9]*)`)
-	// setsNamespace matches a line that decides where the manifests go, unless it has a URL.
-	setsNamespace = lazyregexp.New(`\bNAMESPACE\b|set-context|kubectl .*\s(-f|--filename)\b`)
-)
-
-// otherNamespace returns a namespace that a file names, if it is a word of the lab or the file applies manifests there.
-func (s *Set) otherNamespace(labWords []string) (namespace, file string) {
-	for _, t := range s.texts {
-		if !t.ofCluster() {
-			continue
-		}
-		for line := range strings.Lines(t.content) {
-			for _, match := range namedNamespace().FindAllStringSubmatch(line, -1) {
-				name := match[1]
-				isOther := name != cmp.Or(s.options.Namespace, "default") && KindOf(name) != "Namespace"
-				isTarget := setsNamespace().MatchString(line) && !strings.Contains(line, "://")
-				if isOther && (isTarget || slices.Contains(labWords, name)) {
-					return name, t.file
-				}
-			}
-		}
-	}
-	return "", ""
 }

@@ -22,6 +22,11 @@ const (
 	maxObjects     = 300
 )
 
+var (
+	errLink     = errors.New("links and special files are not read")
+	errFileSize = fmt.Errorf("it exceeds the limit of %d MiB per file", maxFileBytes>>20)
+)
+
 // Files holds a submission's files by their slash-separated paths.
 type Files struct {
 	Content map[string][]byte
@@ -90,7 +95,7 @@ func (r *reader) walk(ctx context.Context, from, tempDir string, alone bool) err
 	}
 	w.Skip = func(e archive.Entry, reason error) {
 		if errors.Is(reason, archive.ErrNotRegular) {
-			reason = errors.New("links and special files are not read")
+			reason = errLink
 		}
 		if !errors.Is(reason, archive.ErrHidden) {
 			r.Unread[nameOf(e)] = reason
@@ -115,7 +120,7 @@ func (r *reader) add(name string, f archive.File) error {
 		r.Content[name] = content
 		r.size += len(content)
 	case hasExtension(name, dataExtensions):
-		return fmt.Errorf("it exceeds the limit of %d MiB per file", maxFileBytes>>20)
+		return errFileSize
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package manifests
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -17,6 +18,10 @@ func parseDownload(t *testing.T, files tree) *Set {
 		t.Fatalf("found %d students", len(found))
 	}
 	return parse(t, found[0], Options{})
+}
+
+func isSame(a, b Plan) bool {
+	return slices.CompareFunc(slices.Concat(a...), slices.Concat(b...), compareContent) == 0
 }
 
 // The reference is the student's own folder.
@@ -40,7 +45,7 @@ func TestDownloadsKeepTheirKustomization(t *testing.T) {
 			download[strings.NewReplacer("NAME", strings.TrimSuffix(name, ext), ".EXT", ext).Replace(format)] = text
 		}
 		set := parseDownload(t, download)
-		if got, _ := set.Plans(); len(want[0]) != 4 || !got[0].Equal(want[0]) {
+		if got, _ := set.Plans(); len(want[0]) != 4 || !isSame(got[0], want[0]) {
 			t.Errorf("%s: got the objects %q, and %v", format, names(set), set.Findings)
 		}
 	}

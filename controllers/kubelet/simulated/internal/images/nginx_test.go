@@ -93,7 +93,11 @@ func TestNginxProxiesToServices(t *testing.T) {
 	proxy.check("curl -s localhost/loop", 0, "*502 Bad Gateway*")
 
 	var guesses []imagemodel.Guess
-	proxy.OnGuess = func(g imagemodel.Guess, _ string) { guesses = append(guesses, g) }
+	proxy.OnGuess = func(g imagemodel.Guess, _ string) {
+		if g.Kind != imagemodel.GuessedPeer { // the client is in the same container
+			guesses = append(guesses, g)
+		}
+	}
 	proxy.check("curl -s localhost/desk localhost/outside", 0, "*simulated response*")
 	if len(guesses) != 1 || guesses[0].Path != "/outside" {
 		t.Errorf("got the guesses %+v", guesses)

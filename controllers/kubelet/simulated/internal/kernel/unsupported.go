@@ -10,15 +10,27 @@ import (
 const StatusNotSimulated = 126
 
 // NotSimulatedError names a program, flag or syntax that works in a real container but not here.
-type NotSimulatedError struct{ What string }
+type NotSimulatedError struct {
+	What      string
+	IsSetting bool // of a server, which may reject it
+}
 
 func (e *NotSimulatedError) Error() string { return e.What + " is not simulated" }
 
 // NotSimulated abandons the whole Command, so that no script continues on an invented status. The message bypasses
 // redirections. It does not return; the result type lets a program write "return p.NotSimulated(...)".
 func (p *Process) NotSimulated(format string, args ...any) int {
+	return p.giveUp(fmt.Sprintf(format, args...), false)
+}
+
+// UnknownSetting is NotSimulated for a server's configuration, with which the real server might not start.
+func (p *Process) UnknownSetting(format string, args ...any) int {
+	return p.giveUp(fmt.Sprintf(format, args...), true)
+}
+
+func (p *Process) giveUp(what string, isSetting bool) int {
 	p.unwindIfKilled()
-	err := &NotSimulatedError{What: fmt.Sprintf("%.200s", fmt.Sprintf(format, args...))}
+	err := &NotSimulatedError{What: fmt.Sprintf("%.200s", what), IsSetting: isSetting}
 	p.Missing(err.What)
 	p.Guess(imagemodel.Guess{Kind: imagemodel.GuessedCommand, What: err.What}, "")
 	p.session.report(err.Error())

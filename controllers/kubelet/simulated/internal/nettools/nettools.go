@@ -28,7 +28,6 @@ const formContentType = "Content-Type: application/x-www-form-urlencoded"
 
 // explain adds the simulator's reason for a failure, if there is one, and returns 1.
 func explain(p *kernel.Process, target string, err error) int {
-	network.NoteUnknownHost(p, target, err)
 	if needsInternet(target, err) {
 		p.Missing("a download from " + target)
 	}

@@ -107,8 +107,14 @@ func (c *Conn) origin() *Conn {
 // Assume calls Process.Assume for the client of a connection that a server has accepted.
 func (c *Conn) Assume(what string) {
 	if p := c.origin().dialer; p != nil {
-		p.Assume(what)
+		assumePeer(p, what)
 	}
+}
+
+// assumePeer records that a placeholder has decided what a client gets.
+func assumePeer(client *kernel.Process, what string) {
+	client.Assume(what)
+	client.Guess(imagemodel.Guess{Kind: imagemodel.GuessedPeer, What: what}, "")
 }
 
 // guessedPort describes the result of an attempt to connect if a placeholder decided it. Otherwise it returns "".

@@ -37,7 +37,7 @@ func Dial(p *kernel.Process, to netip.AddrPort, deadline kernel.Instant) (*Conn,
 			backoff *= 2
 		default:
 			if what := guessedPort(conn, err); what != "" {
-				p.Assume(what)
+				assumePeer(p, what)
 			}
 			if err == nil {
 				conn.dialer = p

@@ -126,13 +126,17 @@ func (e guessedRefusal) explanation() string {
 // refusal returns the error for a port on which none of the hosts listens.
 func refusal(port uint16, hosts []*Host) error {
 	for _, h := range hosts {
+		var described []*kernel.Process
 		for _, l := range h.listeners {
 			if l.Described {
 				l.owner.Guess(imagemodel.Guess{Kind: imagemodel.StatedClosedPort, Port: port}, "")
+				described = append(described, l.owner)
 			}
 		}
-		// A described listener is a fallback only after a command, which may have chosen any other port.
-		i := slices.IndexFunc(h.listeners, func(l *Listener) bool { return l.Fallback })
+		// After a command, a described image also has the ports that its container names. The lab excludes all others.
+		i := slices.IndexFunc(h.listeners, func(l *Listener) bool {
+			return l.Fallback && !slices.Contains(described, l.owner)
+		})
 		if i < 0 {
 			continue
 		}

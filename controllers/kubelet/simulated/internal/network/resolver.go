@@ -11,7 +11,6 @@ import (
 
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
-	"kuberow/internal/model/imagemodel"
 	"kuberow/internal/model/netmodel"
 )
 
@@ -143,17 +142,7 @@ func (r *Resolver) Resolve(name string) ([]netip.Addr, error) {
 	if assumesDownload(r.process, name, err) {
 		return []netip.Addr{downloadHost}, nil
 	}
-	NoteUnknownHost(r.process, name, err)
 	return addrs, err
-}
-
-// NoteUnknownHost reports a guess if err means that a name or address leads nowhere in the cluster.
-func NoteUnknownHost(p *kernel.Process, host string, err error) {
-	for _, unknown := range []error{ErrUnknownName, ErrOutsideName, ErrNameServer, ErrUnreachable} {
-		if errors.Is(err, unknown) {
-			p.Guess(imagemodel.Guess{Kind: imagemodel.GuessedUnknownHost, What: host}, "")
-		}
-	}
 }
 
 // LookupHost returns the canonical form of a name and at least one address, from /etc/hosts or DNS.

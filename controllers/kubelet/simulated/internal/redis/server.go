@@ -51,7 +51,7 @@ func Server(p *kernel.Process) int {
 		name := strings.ToLower(words[0])
 		p.Step(1)
 		if settings[name].valid == "" {
-			return p.NotSimulated("redis-server with the setting %s", name)
+			return p.UnknownSetting("redis-server with the setting %s", name)
 		} else if !s.configure(name, strings.Join(words[1:], " ")) {
 			p.Printf("*** FATAL CONFIG FILE ERROR ***\n>>> '%s'\nInvalid argument\n", strings.Join(words, " "))
 			return 1

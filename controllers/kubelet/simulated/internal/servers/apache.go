@@ -58,7 +58,7 @@ func Apache(p *kernel.Process) int {
 // readApacheConfig abandons p's command unless the configuration is the image's.
 func readApacheConfig(p *kernel.Process) int {
 	if !isUnedited(p.FS(), apacheConfigFile, apacheConfig) {
-		p.NotSimulated("httpd with a custom configuration")
+		p.UnknownSetting("httpd with a custom configuration")
 	}
 	return 0
 }

@@ -23,7 +23,7 @@ func BusyBoxHTTPD(p *kernel.Process) int {
 	}
 	for _, name := range []string{"/etc/httpd.conf", root + "/httpd.conf"} {
 		if _, err := p.FS().Stat(name); err == nil {
-			return p.NotSimulated("httpd with a configuration file")
+			return p.UnknownSetting("httpd with a configuration file")
 		}
 	}
 	addr, err := parseAddress(o.String("p", "80"))

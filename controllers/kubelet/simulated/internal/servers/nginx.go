@@ -114,7 +114,7 @@ func signalNginx(p *kernel.Process, site *nginxSite, name string) int {
 // readConfig abandons p's command if the configuration is not simulated.
 func (m *nginxMaster) readConfig(p *kernel.Process) (*nginxconf.Config, error) {
 	if m.image.Unofficial && (m.file != nginxConfigFile || !m.image.hasDefaultConfig(p.FS())) {
-		p.NotSimulated("a custom configuration for this build of nginx")
+		p.UnknownSetting("a custom configuration for this build of nginx")
 	}
 	isRoot := p.FS().User.UID == 0
 	command := nginxconf.Command{File: m.file, Globals: m.globals, DefaultPort: 8000}
@@ -126,7 +126,7 @@ func (m *nginxMaster) readConfig(p *kernel.Process) (*nginxconf.Config, error) {
 	files.TakeWork() // it depends on the last configuration, and the limits of a load bound it
 	p.Step(files.bytes / nginxBytesPerStep)
 	if unsupported, ok := errors.AsType[*nginxconf.UnsupportedError](err); ok {
-		p.NotSimulated("%s", unsupported.What)
+		p.UnknownSetting("%s", unsupported.What)
 	}
 	if err != nil {
 		return nil, err

@@ -138,7 +138,7 @@ func (n *Nginx) Entrypoint(p *kernel.Process) int {
 		return 2
 	case args[0] == "nginx":
 		if scripts, _ := p.FS().ReadDir("/docker-entrypoint.d"); len(scripts) > 0 {
-			return p.NotSimulated("nginx with scripts in /docker-entrypoint.d")
+			return p.UnknownSetting("nginx with scripts in /docker-entrypoint.d")
 		}
 		if err := renderNginxTemplates(p); err != nil {
 			return p.Errorf("%v", err)
@@ -156,11 +156,11 @@ func renderNginxTemplates(p *kernel.Process) error {
 	isWritable := p.FS().Access(to, vfs.MayWrite) == nil
 	switch {
 	case len(entries) == 0 && mayLack(p.FS(), from):
-		p.NotSimulated("the content of the volume with %s", from)
+		p.UnknownSetting("the content of the volume with %s", from)
 	case !hasDir || !hasTemplates(p.Getenv("NGINX_VERSION")):
 		return nil
 	case p.Getenv("NGINX_ENVSUBST_FILTER") != "":
-		p.NotSimulated("the variable NGINX_ENVSUBST_FILTER")
+		p.UnknownSetting("the variable NGINX_ENVSUBST_FILTER")
 	case !isWritable:
 		p.Printf("20-envsubst-on-templates.sh: ERROR: %s exists, but %s is not writable\n", from, to)
 		return nil
@@ -172,7 +172,7 @@ func renderNginxTemplates(p *kernel.Process) error {
 		switch {
 		case err != nil || strings.HasPrefix(entry.Name(), ".."): // a projected volume's own files
 		case info.IsDir() || strings.HasSuffix(template, ".stream-template"):
-			p.NotSimulated("the nginx template %s", template)
+			p.UnknownSetting("the nginx template %s", template)
 		case isTemplate:
 			if err := renderNginxTemplate(p, template, path.Join(to, name)); err != nil {
 				return err

@@ -58,7 +58,7 @@ func (m *nginxMaster) load(p *kernel.Process) (*nginxSite, error) {
 		}
 		site.hosts[u.Host], err = network.NewResolver(p).Resolve(u.Host)
 		if errors.Is(err, network.ErrOutsideName) || errors.Is(err, network.ErrNameServer) {
-			p.NotSimulated("the host outside the cluster that nginx names in %s", u.At.Position())
+			p.UnknownSetting("the host outside the cluster that nginx names in %s", u.At.Position())
 		}
 		if err != nil {
 			name := u.Host

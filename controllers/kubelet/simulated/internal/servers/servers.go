@@ -135,7 +135,7 @@ func requireNoArguments(p *kernel.Process, args []string) {
 // requireWorkerSwitch abandons a server that starts as root and cannot change the user of its workers.
 func requireWorkerSwitch(p *kernel.Process) {
 	if user := p.FS().User; user.UID == 0 && !user.Can(vfs.CapSetUID|vfs.CapSetGID) {
-		p.NotSimulated("%s as root without the capabilities SETUID and SETGID", p.Name())
+		p.UnknownSetting("%s as root without the capabilities SETUID and SETGID", p.Name())
 	}
 }
 
