@@ -29,7 +29,8 @@ const (
 )
 
 const useSecrets = `
-	kuberow kubectl apply -f secrets.yaml -f pods.yaml
+	cp vault/task.md .kuberow/given.txt
+	kuberow kubectl apply -f marker.yaml -f secrets.yaml -f pods.yaml
 	kuberow kubectl create secret generic literal --from-literal=a=` + keptValue + `
 	kuberow kubectl patch secret vault -p '{"stringData": {"url": "mysql://app:` + keptValue + `@db/shop"}}'
 	kuberow clock +30s
