@@ -9,29 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jmoiron/sqlx"
-
 	"kuberow/internal/base/archive"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // Teachers repeat their command to resume a class. So an argument is compared with what it held the last time, and not
 // with the stored assignment, which the teacher may have corrected or deleted on their page since.
 // An edited argument replaces the assignment only if it has every change made to that since the two were last equal.
-
-// origin is a row of the table assignment_origin.
-type origin struct {
-	Place    string
-	Checksum string
-	Exam     bool
-	Base     fileSums
-}
-
-func (o origin) store(tx *sqlx.Tx, assignment int64) error {
-	_, err := tx.Exec(`INSERT INTO assignment_origin VALUES (?, ?, ?, ?, ?)
-		ON CONFLICT DO UPDATE SET checksum = excluded.checksum, exam = exam OR excluded.exam, base = excluded.base`,
-		assignment, o.Place, o.Checksum, o.Exam, o.Base)
-	return err
-}
 
 func (c Config) assignRequests(ctx context.Context, classDir string) (requests []assignRequest, err error) {
 	for i, text := range slices.Concat(c.Assign, c.Exams) {
@@ -46,10 +30,10 @@ func (c Config) assignRequests(ctx context.Context, classDir string) (requests [
 			}
 		}
 		request := assignRequest{assignment: a, argument: archive.Redact(text)}
-		request.origin = origin{Place: placeOf(text, classDir), Checksum: a.checksum, Base: a.files}
+		request.origin = classdb.Origin{Place: placeOf(text, classDir), Checksum: a.checksum, Base: a.files}
 		request.origin.Exam = i >= len(c.Assign)
 		if request.origin.Exam {
-			request.form = settingsForm{Exam: new(true)}
+			request.form = classdb.SettingsForm{Exam: new(true)}
 			request.firstMinutes = c.ExamMinutes
 		}
 		requests = append(requests, request)
@@ -100,17 +84,15 @@ func (h *hub) omitRepeated(request *assignRequest) error {
 	if old == nil {
 		return nil
 	}
-	var earlier []origin
-	err := h.db.Select(&earlier,
-		`SELECT place, checksum, exam, base FROM assignment_origin WHERE assignment = ?`, old.ID)
+	earlier, err := h.db.Assignments.Origins(old.ID)
 	if err != nil {
 		return err
 	}
-	if !old.Exam && slices.ContainsFunc(earlier, func(o origin) bool { return o.Exam }) { // undone on the page
-		request.form = settingsForm{}
+	if !old.Exam && slices.ContainsFunc(earlier, func(o classdb.Origin) bool { return o.Exam }) { // undone on the page
+		request.form = classdb.SettingsForm{}
 		request.firstMinutes = nil
 	}
-	last, known := request.origin.among(earlier)
+	last, known := originAmong(request.origin, earlier)
 	if a.checksum != old.checksum {
 		request.origin.Base = last.Base
 	}
@@ -142,14 +124,14 @@ func (h *hub) omitRepeated(request *assignRequest) error {
 	return nil
 }
 
-// among returns the record of the same place, or else of the place that the files were moved from.
-func (o origin) among(earlier []origin) (last origin, found bool) {
-	i := slices.IndexFunc(earlier, func(other origin) bool { return other.Place == o.Place })
+// originAmong returns the record of the same place, or else of the place that the files were moved from.
+func originAmong(o classdb.Origin, earlier []classdb.Origin) (last classdb.Origin, found bool) {
+	i := slices.IndexFunc(earlier, func(other classdb.Origin) bool { return other.Place == o.Place })
 	if i < 0 {
-		i = slices.IndexFunc(earlier, func(other origin) bool { return other.Checksum == o.Checksum })
+		i = slices.IndexFunc(earlier, func(other classdb.Origin) bool { return other.Checksum == o.Checksum })
 	}
 	if i < 0 {
-		return origin{}, false
+		return classdb.Origin{}, false
 	}
 	return earlier[i], true
 }

@@ -39,7 +39,7 @@ func (c *course) logged(want string) {
 func (c *course) upload(dir string) *httptest.ResponseRecorder {
 	source, err := readSource(dir)
 	check(c.t, err)
-	return c.asStaff(c.key, "POST assignments?settings={}&name="+filepath.Base(dir)+".zip", string(source))
+	return c.asStaff(c.key(), "POST assignments?settings={}&name="+filepath.Base(dir)+".zip", string(source))
 }
 
 func writeLab(t *testing.T, dir, title string) string {
@@ -138,7 +138,7 @@ func TestAssignmentOfAnEarlierHubStays(t *testing.T) {
 	t.Chdir(t.TempDir())
 	session(t, Config{Assign: []string{writeLab(t, "week", "First")}}, func(c *course) {
 		expect(t, c.upload(writeLab(t, "laptop/week", "Uploaded")), 200, "")
-		c.db.MustExec(`DROP TABLE assignment_origin; DELETE FROM assignment_correction`)
+		c.db.SQLForTests().MustExec(`DROP TABLE assignment_origin; DELETE FROM assignment_correction`)
 	})
 	for range 2 {
 		expectFiles(t, "week", "laptop/week", "upload it")
@@ -222,7 +222,7 @@ func TestDeletedAssignmentCanReturn(t *testing.T) {
 	if all := c.must("GET class", "") + c.must("GET grades.csv", ""); strings.Contains(all, "rollout") {
 		t.Errorf("it is still listed: %s", all)
 	}
-	expect(t, c.asStaff(c.key, "POST assignments/2/open", "true"), 404, "")
+	expect(t, c.asStaff(c.key(), "POST assignments/2/open", "true"), 404, "")
 	expect(t, c.as(c.ada, "POST /api/open", `{"assignment": 2}`), 400, "not open")
 	c.must("POST assignments?name=rollout", "")
 	c.exports("grades.csv", "Ada", map[string]string{"assignment": "rollout", "points": "20"})

@@ -7,15 +7,15 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/jmoiron/sqlx"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // assignRequest is a prepared assignment, with the changes to the settings that it has or inherits.
 type assignRequest struct {
 	assignment *assignment
-	form       settingsForm
+	form       classdb.SettingsForm
 	reopen     bool
-	origin     origin
+	origin     classdb.Origin
 
 	argument     string // empty for a request from the teacher's page
 	firstMinutes *int64 // see Config.ExamMinutes
@@ -28,13 +28,13 @@ func (h *hub) assign(request assignRequest) (warning string, err error) {
 	defer h.roster.Unlock()
 	a := request.assignment
 	old := h.replacedBy(a)
-	a.settings = h.defaultSettings(a)
+	a.Settings = h.defaultSettings(a)
 	if old != nil {
-		a.settings = old.settings
+		a.Settings = old.Settings
 		a.Optional = old.Optional && old.Deleted == a.Deleted // restoring it makes it required again
 	}
 	h.setFirstLimit(a, request.firstMinutes)
-	if err := a.apply(request.form); err != nil {
+	if err := a.Apply(request.form); err != nil {
 		return "", err
 	}
 	if err := h.checkQueries(a, old); err != nil {
@@ -45,7 +45,7 @@ func (h *hub) assign(request assignRequest) (warning string, err error) {
 	}
 	h.recording.Lock()
 	defer h.recording.Unlock()
-	if err := transact(h.db, func(tx *sqlx.Tx) error { return h.storeAssignment(tx, request, old) }); err != nil {
+	if err := h.db.Assignments.Edit(func(e classdb.Edit) error { return request.store(e, old) }); err != nil {
 		return "", err
 	}
 	if warning = h.warningFor(a, old); warning != "" {
@@ -72,47 +72,27 @@ func (h *hub) checkQueries(a, old *assignment) error {
 	return h.tryCorrection(a, old)
 }
 
-// storeAssignment replaces old, which may be nil.
-func (h *hub) storeAssignment(tx *sqlx.Tx, request assignRequest, old *assignment) error {
+// store replaces old, which may be nil.
+func (request assignRequest) store(e classdb.Edit, old *assignment) error {
 	a := request.assignment
 	uploaded := request.argument == ""
-	if err := h.recordReplacedText(tx, a); err != nil {
+	if err := a.recordReplacedText(e, old); err != nil {
 		return err
 	}
-	err := tx.QueryRow(`INSERT INTO assignment (kind, name, source) VALUES (?, ?, ?)
-		ON CONFLICT DO UPDATE SET source = excluded.source, open = open OR ? RETURNING id, open`,
-		a.Kind, a.Name, a.Source, request.reopen).Scan(&a.ID, &a.Open)
-	if err != nil {
+	if err := e.Put(&a.Assignment, request.reopen); err != nil {
 		return err
 	}
 	if old != nil && !bytes.Equal(a.Source, old.Source) {
-		if err := h.beginCorrection(tx, a.ID, uploaded); err != nil {
+		if err := e.BeginCorrection(a.ID, uploaded); err != nil {
 			return err
 		}
 	}
 	if old == nil || !uploaded {
-		if err := request.origin.store(tx, a.ID); err != nil {
+		if err := e.SetOrigin(a.ID, request.origin); err != nil {
 			return err
 		}
 	}
-	if !a.Deleted {
-		if _, err := tx.Exec(`DELETE FROM deleted_assignment WHERE assignment = ?`, a.ID); err != nil {
-			return err
-		}
-	}
-	if err := a.storeOptional(tx); err != nil {
-		return err
-	}
-	if err := h.storeSettings(tx, a); err != nil {
-		return err
-	}
-	return a.acceptReplacedText(tx)
-}
-
-func (a *assignment) storeOptional(tx *sqlx.Tx) error {
-	_, err := tx.Exec(`DELETE FROM optional_assignment WHERE assignment = ?1;
-		INSERT INTO optional_assignment SELECT ?1 WHERE ?2`, a.ID, a.Optional)
-	return err
+	return a.acceptReplacedText(e.EarlierText)
 }
 
 func (h *hub) warningFor(a, old *assignment) string {
@@ -153,14 +133,14 @@ func (h *hub) deleteAssignment(id int64) error {
 	h.roster.Lock()
 	defer h.roster.Unlock()
 	a := *h.assignment(id)
-	unfinished := func(s *student) bool { return h.phaseFor(s, id) != closed }
-	if a.phase(record{}, h.now()) != closed || slices.ContainsFunc(h.everyone(), unfinished) {
+	unfinished := func(s *student) bool { return h.phaseFor(s, id) != classdb.Closed }
+	if a.Phase(classdb.Record{}, h.now()) != classdb.Closed || slices.ContainsFunc(h.everyone(), unfinished) {
 		return errors.New("students can still work on this assignment; close it first")
 	}
-	if _, err := h.db.Exec(`INSERT OR IGNORE INTO deleted_assignment VALUES (?)`, id); err != nil {
+	a.Deleted = true
+	if err := h.db.Assignments.Edit(func(e classdb.Edit) error { return e.SetListing(&a.Assignment) }); err != nil {
 		return err
 	}
-	a.Deleted = true
 	h.publish(&a)
 	return nil
 }

@@ -1,6 +1,10 @@
 package hub
 
-import "testing"
+import (
+	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/signin"
+)
 
 func TestALabWithoutACheckHidesItsScores(t *testing.T) {
 	h := newHub(t, "revision-audit", "repair", "2")
@@ -9,7 +13,7 @@ func TestALabWithoutACheckHidesItsScores(t *testing.T) {
 			t.Errorf("%s shows its scores: %t", a.Name, a.Released)
 		}
 	}
-	teacher := h.cookie(teacherRole, h.key)
+	teacher := h.cookie(signin.Teacher, h.key())
 	const assign = "POST /api/teacher/assignments"
 	expect(t, h.send(assign+"?preview&name=detective", "", teacher...), 200, `"released":false`)
 	expect(t, h.send(assign+"?preview&name=rollout", "", teacher...), 200, `"released":true`)

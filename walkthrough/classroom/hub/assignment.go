@@ -13,6 +13,7 @@ import (
 
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/lab"
 )
@@ -24,15 +25,7 @@ const (
 
 // assignment is a row of its table, and what prepare derives from it.
 type assignment struct {
-	ID     int64         `json:"id"`
-	Kind   exercise.Kind `json:"kind"`
-	Name   string        `json:"name"`
-	Open   bool          `json:"open"`
-	Source []byte        `json:"-"`
-	settings
-	Deleted   bool  `json:"-"`
-	Optional  bool  `json:"optional,omitempty"`  // it was removed from the schedule
-	Practices int64 `json:"practices,omitempty"` // the ID of a lesson; see practice.go
+	classdb.Assignment
 
 	Title   string   `json:"-"`     // for the log and exports
 	Label   string   `json:"title"` // for the pages, where the numbers of lessons would be out of order
@@ -55,7 +48,7 @@ func (a *assignment) setTitle(e exercise.Exercise) {
 
 // builtIn returns the prepared assignment of a built-in exercise.
 func builtIn(ctx context.Context, name exercise.Name) (*assignment, error) {
-	a := &assignment{Kind: name.Kind, Name: name.ID}
+	a := &assignment{Assignment: classdb.Assignment{Kind: string(name.Kind), Name: name.ID}}
 	return a, a.prepare(ctx)
 }
 
@@ -130,7 +123,7 @@ func fromFolder(ctx context.Context, name string, folder *archive.Folder) (*assi
 	if err != nil {
 		return nil, err
 	}
-	a := &assignment{Name: withoutSpaces(name), Source: source}
+	a := &assignment{Assignment: classdb.Assignment{Name: withoutSpaces(name), Source: source}}
 	return a, a.prepare(ctx)
 }
 
@@ -143,7 +136,7 @@ func (a *assignment) prepare(ctx context.Context) error {
 		return err
 	}
 	a.exercise = e
-	a.Kind = e.Name().Kind
+	a.Kind = string(e.Name().Kind)
 	a.setTitle(e)
 	if a.grader, err = e.Grader(); err != nil {
 		return err
@@ -163,7 +156,7 @@ func (a *assignment) prepare(ctx context.Context) error {
 
 func (a *assignment) open(ctx context.Context) (e exercise.Exercise, err error) {
 	if a.Source == nil {
-		return openBuiltIn(ctx, exercise.Name{Kind: a.Kind, ID: a.Name})
+		return openBuiltIn(ctx, exercise.Name{Kind: exercise.Kind(a.Kind), ID: a.Name})
 	}
 	if err := exercise.CheckID(a.Name); err != nil {
 		return nil, err
@@ -172,7 +165,7 @@ func (a *assignment) open(ctx context.Context) (e exercise.Exercise, err error) 
 		if a.Kind == "" {
 			e, err = exercise.DetectToHost(ctx, path)
 		} else {
-			e, err = exercise.Load(ctx, a.Kind, path)
+			e, err = exercise.Load(ctx, exercise.Kind(a.Kind), path)
 		}
 		return err
 	})
@@ -196,7 +189,7 @@ func openBuiltIn(ctx context.Context, name exercise.Name) (exercise.Exercise, er
 
 // workFor returns what a container runs.
 func (a *assignment) workFor(student string) (w workspace.Work, err error) {
-	w = workspace.Work{Kind: string(a.Kind), Name: a.Name, Zip: a.handout, Student: student, EarlierText: a.earlierText}
+	w = workspace.Work{Kind: a.Kind, Name: a.Name, Zip: a.handout, Student: student, EarlierText: a.earlierText}
 	if a.Exam {
 		w.Zip, err = a.grader.PackedForExam()
 	}
@@ -221,17 +214,16 @@ func withFile(name string, data []byte, use func(path string) error) error {
 }
 
 func (h *hub) loadAssignments() error {
-	err := h.db.Select(&h.assignments, `SELECT *, id IN deleted_assignment AS deleted,
-		id IN optional_assignment AS optional,
-		coalesce((SELECT lesson FROM lesson_practice WHERE assignment = id), 0) AS practices
-		FROM assignment ORDER BY id`)
+	rows, err := h.db.Assignments.All()
 	if err != nil {
 		return err
 	}
-	for _, a := range h.assignments {
+	for _, row := range rows {
+		a := &assignment{Assignment: row}
+		h.assignments = append(h.assignments, a)
 		err := a.prepareStored(h.ctx)
 		if err == nil {
-			err = a.acceptReplacedText(h.db)
+			err = a.acceptReplacedText(h.db.Assignments.EarlierText)
 		}
 		if err != nil {
 			return fmt.Errorf("read the assignment %s: %w", a.Name, err)

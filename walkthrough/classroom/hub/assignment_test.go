@@ -16,6 +16,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/object"
 
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/lesson"
 )
@@ -27,7 +28,7 @@ func TestHubAndGraderAcceptEachOthersNames(t *testing.T) {
 	} {
 		h := newHub(t, spellings...)
 		for _, text := range spellings {
-			expect(t, h.send("POST /api/teacher/assignments?name="+text, "", h.cookie(teacherRole, h.key)...), 200, "")
+			expect(t, h.send("POST /api/teacher/assignments?name="+text, "", h.cookie(signin.Teacher, h.key())...), 200, "")
 		}
 		if len(h.assignments) != 2 {
 			t.Fatalf("%v became %d assignments, want one and the playground", spellings, len(h.assignments))
@@ -59,7 +60,7 @@ func TestHubAndGraderRejectNamesAlike(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(hubErr), want) || fmt.Sprint(hubErr) != fmt.Sprint(graderErr) {
 			t.Errorf("%q, want %s:\nthe hub:    %v\nthe grader: %v", text, want, hubErr, graderErr)
 		}
-		w := h.send("POST /api/teacher/assignments?name="+url.QueryEscape(text), "", h.cookie(teacherRole, h.key)...)
+		w := h.send("POST /api/teacher/assignments?name="+url.QueryEscape(text), "", h.cookie(signin.Teacher, h.key())...)
 		if w.Code == 200 || !strings.Contains(w.Body.String(), want) {
 			t.Errorf("%q: the teacher's page gets %d %s", text, w.Code, w.Body)
 		}
@@ -104,7 +105,7 @@ func TestHubAndGraderReadAGitRepository(t *testing.T) {
 	check(t, err)
 	e, err := exercise.OpenToGrade(t.Context(), address)
 	check(t, err)
-	if hosted := (exercise.Name{Kind: a.Kind, ID: a.Name}); hosted != e.Name() || a.Name != "week-3" {
+	if hosted := (exercise.Name{Kind: exercise.Kind(a.Kind), ID: a.Name}); hosted != e.Name() || a.Name != "week-3" {
 		t.Errorf("the hub reads %v, and the grader %v", hosted, e.Name())
 	}
 }

@@ -1,20 +1,11 @@
 package hub
 
 import (
-	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
-
-	"kuberow/internal/base/dbfile"
 )
-
-// backupPrefix starts the label of a backup that no hub has opened yet. Other labels are hexadecimal.
-const backupPrefix = "backup"
 
 // serveBackup sends a consistent copy of the class's file. No other program can read that, because its lock is what
 // keeps a second hub out. The copy is complete before it is sent, so that a slow download blocks nobody.
@@ -24,44 +15,12 @@ func (h *hub) serveBackup(w http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	ctx := context.WithoutCancel(r.Context()) // see openStore
-	conn, err := h.db.Conn(ctx)
-	if err != nil {
-		return nil, err
-	}
 	path := filepath.Join(dir, "class.db")
-	if err := errors.Join(dbfile.Copy(ctx, conn, path), conn.Close()); err != nil {
+	if err := h.db.Class.BackUp(r.Context(), path); err != nil {
 		return nil, fmt.Errorf("copy the class to %s: %w", os.TempDir(), err)
-	}
-	if err := markAsBackup(path); err != nil {
-		return nil, err
 	}
 	markAsDownload(w)
 	r.Header.Del("Range") // a resumed download would join parts of two copies
 	http.ServeFile(w, r, path)
 	return nil, nil
-}
-
-func markAsBackup(path string) error {
-	db, err := sql.Open("sqlite", dbfile.URI(path, "mode=rw"))
-	if err != nil {
-		return err
-	}
-	host, _ := os.Hostname() // without it, the backup keeps its flags on any machine
-	_, err = db.Exec(`UPDATE class SET label = ? || label`, backupPrefix)
-	if err == nil {
-		_, err = db.Exec(`UPDATE class_flags SET flags = json_set(flags, '$.backupOf', ?)`, host)
-	}
-	return errors.Join(err, db.Close())
-}
-
-// checkJournal rejects a backup that replaced the file of a crashed hub. SQLite cannot tell that the rollback journal
-// belongs to that other file, and would damage both by applying it to the backup.
-func checkJournal(path string) error {
-	info, err := os.Stat(path + "-journal")
-	if err == nil && info.Size() > 0 && strings.HasPrefix(peekLabel(path), backupPrefix) {
-		return fmt.Errorf("%[1]s is a backup, but %[1]s-journal belongs to the file that it replaced; "+
-			"move the backup to an empty directory, and give that file the name %[1]s again", filepath.Base(path))
-	}
-	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 func TestBackupOfARunningHub(t *testing.T) {
@@ -14,11 +16,11 @@ func TestBackupOfARunningHub(t *testing.T) {
 	want := c.must("GET grades.csv", "")
 	t.Chdir(t.TempDir())
 	check(t, os.WriteFile("class.db", []byte(c.must("GET backup", "")), 0o600))
-	if _, err := openStore(c.File); !strings.Contains(fmt.Sprint(err), "another program is using it") {
+	if _, err := classdb.Open(c.File, nil); !strings.Contains(fmt.Sprint(err), "another program is using it") {
 		t.Errorf("after the backup, a second hub got %v", err)
 	}
 	session(t, Config{}, func(restored *course) {
-		if got := restored.must("GET grades.csv", ""); got != want || restored.key != c.key {
+		if got := restored.must("GET grades.csv", ""); got != want || restored.key() != c.key() {
 			t.Errorf("the backup has another key, or exports\n%s\nwant\n%s", got, want)
 		}
 	})
@@ -27,7 +29,7 @@ func TestBackupOfARunningHub(t *testing.T) {
 func TestBackupGetsNoOtherFilesJournal(t *testing.T) {
 	c := newCourse(t).skipMarks()
 	backup := c.must("GET backup", "")
-	tx := c.db.MustBegin()
+	tx := c.db.SQLForTests().MustBegin()
 	tx.MustExec(`UPDATE work SET home = zeroblob(5e6)`) // more than the cache holds, so SQLite writes to the file
 	journal, err := os.ReadFile(c.File + "-journal")
 	check(t, err)
@@ -40,7 +42,7 @@ func TestBackupGetsNoOtherFilesJournal(t *testing.T) {
 	for name, content := range files {
 		check(t, os.WriteFile(name, []byte(content), 0o600))
 	}
-	if _, err := openStore("class.db"); !strings.Contains(fmt.Sprint(err), "class.db-journal") {
+	if _, err := classdb.Open("class.db", nil); !strings.Contains(fmt.Sprint(err), "class.db-journal") {
 		t.Fatalf("got %v, want an error that names the journal", err)
 	}
 	for name, want := range files {
@@ -53,8 +55,8 @@ func TestBackupGetsNoOtherFilesJournal(t *testing.T) {
 	session(t, Config{}, func(recovered *course) {
 		var got, want string
 		const homes = `SELECT group_concat(hex(home)) FROM work`
-		check(t, c.db.Get(&want, homes))
-		check(t, recovered.db.Get(&got, homes))
+		check(t, c.db.SQLForTests().Get(&want, homes))
+		check(t, recovered.db.SQLForTests().Get(&got, homes))
 		if got != want {
 			t.Error("the journal did not roll back its own file")
 		}
@@ -65,7 +67,7 @@ func TestRenamedClassKeepsItsContainersBesideItsBackup(t *testing.T) {
 	for name, isOpened := range map[string]bool{"new backup": false, "backup in use": true} {
 		t.Run(name, func(t *testing.T) {
 			c := newCourse(t).skipMarks()
-			c.db.MustExec(`UPDATE student SET container = 'unsaved'`)
+			c.db.SQLForTests().MustExec(`UPDATE student SET container = 'unsaved'`)
 			backup := c.must("GET backup", "")
 			check(t, c.db.Close())
 			aside := t.TempDir()

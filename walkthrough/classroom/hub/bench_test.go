@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/manual"
 )
 
@@ -22,7 +23,7 @@ func finishedSemester(b *testing.B, students int) (h *hub, gradebook string) {
 	check(b, err)
 	b.Cleanup(func() { check(b, h.db.Close()) })
 	check(b, h.assignWaiting())
-	h.db.MustExec(`WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < ?)
+	h.db.SQLForTests().MustExec(`WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < ?)
 		INSERT INTO student (name, login, key, assignment, active_at) SELECT 'Student ' || i, 's' || i, i, 1, 1 FROM n;
 		INSERT INTO record (student, assignment, started, started_at)
 		SELECT s.id, a.id, 1, opens_at FROM assignment a CROSS JOIN student s WHERE a.id > 1;
@@ -47,7 +48,7 @@ func BenchmarkClassSize(b *testing.B) {
 		b.Run(line, func(b *testing.B) {
 			request := func(h *hub, body string) time.Duration {
 				began := time.Now()
-				w := h.send(strings.Replace(line, " ", " /api/teacher/", 1), body, h.cookie(teacherRole, h.key)...)
+				w := h.send(strings.Replace(line, " ", " /api/teacher/", 1), body, h.cookie(signin.Teacher, h.key())...)
 				if w.Code != 200 {
 					b.Fatal(w.Body)
 				}

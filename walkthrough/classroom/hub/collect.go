@@ -2,9 +2,10 @@ package hub
 
 import (
 	"errors"
+	"slices"
 	"time"
 
-	"github.com/jmoiron/sqlx"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // Once an assignment has closed for a student, the hub stops their container and stores its snapshots as submissions.
@@ -27,7 +28,7 @@ func (h *hub) collectDue(s *student) {
 	for _, a := range h.graded() {
 		var last failure
 		h.locked(func() { last = s.failures[a.ID] })
-		if !h.recordOf(s, a.ID).Uncollected || h.phaseFor(s, a.ID) != closed || time.Since(last.at) < last.wait {
+		if !h.recordOf(s, a.ID).Uncollected || h.phaseFor(s, a.ID) != classdb.Closed || time.Since(last.at) < last.wait {
 			continue
 		}
 		var next failure
@@ -44,7 +45,7 @@ func (h *hub) collect(s *student, a *assignment) error {
 	defer h.endCollecting()
 	s.life.Lock()
 	defer s.life.Unlock()
-	if h.ctx.Err() != nil || h.phaseFor(s, a.ID) != closed { // it was reopened during the wait
+	if h.ctx.Err() != nil || h.phaseFor(s, a.ID) != classdb.Closed { // it was reopened during the wait
 		return h.ctx.Err()
 	}
 	return h.collectWork(s, a)
@@ -58,21 +59,12 @@ func (h *hub) collectWork(s *student, a *assignment) error {
 	}
 	// A container that could not be saved keeps running, so the next try sees what its timers did.
 	files, missing := h.savedSnapshots(s, a, unsaved == nil)
-	err := transact(h.db, func(tx *sqlx.Tx) error { // together, so that the worse one is never the score
-		for _, file := range files {
-			if len(file) == 0 {
-				continue
-			}
-			if err := h.addSubmission(tx, pair{s.ID, a.ID}, file, true); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	files = slices.DeleteFunc(files, func(file []byte) bool { return len(file) == 0 })
+	err := h.db.Submissions.Add(s.pair(a.ID), true, files...) // together, so that the worse one is never the score
 	if err := errors.Join(unsaved, missing, err); err != nil {
 		return err
 	}
-	return h.changeRecord(s, a.ID, func(r *record) {
+	return h.changeRecord(s, a.ID, func(r *classdb.Record) {
 		r.Uncollected = false
 		r.CollectedAt = h.now()
 	})

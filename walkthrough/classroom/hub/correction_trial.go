@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -20,7 +21,7 @@ func (h *hub) tryCorrection(a, old *assignment) error {
 		return err
 	}
 	for _, g := range trialSample(grades) {
-		_, file, err := h.file(g.counted)
+		_, file, err := h.db.Submissions.File(g.Counted)
 		if err != nil {
 			return err
 		}
@@ -37,22 +38,22 @@ func (h *hub) tryCorrection(a, old *assignment) error {
 		}
 		if before[0].Refused == "" {
 			return fmt.Errorf("%s was not replaced, because the new version cannot grade the work of %s: %s",
-				a.Name, g.person.Name, screen.Plain(after[0].Refused))
+				a.Name, g.Person.Name, screen.Plain(after[0].Refused))
 		}
 	}
 	return nil
 }
 
 // trialSample spans the lowest score to the highest, because a query may fail only for missing or finished work.
-func trialSample(grades []grade) []grade {
-	grades = slices.DeleteFunc(grades, func(g grade) bool {
-		return g.counted.ID == 0 || g.counted.Graded && g.counted.Maximum == 0
+func trialSample(grades []classdb.Grade) []classdb.Grade {
+	grades = slices.DeleteFunc(grades, func(g classdb.Grade) bool {
+		return g.Counted.ID == 0 || g.Counted.Graded && g.Counted.Maximum == 0
 	})
 	if len(grades) <= trialSize {
 		return grades
 	}
-	slices.SortStableFunc(grades, func(a, b grade) int { return cmp.Compare(a.counted.Points, b.counted.Points) })
-	sample := make([]grade, trialSize)
+	slices.SortStableFunc(grades, func(a, b classdb.Grade) int { return cmp.Compare(a.Counted.Points, b.Counted.Points) })
+	sample := make([]classdb.Grade, trialSize)
 	for i := range sample {
 		sample[i] = grades[i*(len(grades)-1)/(trialSize-1)]
 	}

@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 func TestCorrectionMustGradeStoredWork(t *testing.T) {
@@ -34,7 +36,7 @@ func TestCorrectionMustGradeStoredWork(t *testing.T) {
 
 	// Work on which the current version fails too is no evidence.
 	work := c.adasWork()
-	c.db.MustExec(`DELETE FROM submission`)
+	c.db.SQLForTests().MustExec(`DELETE FROM submission`)
 	upload("'two' AS points", 200, "")
 	check(t, c.store(c.ada.ID, 2, work, false))
 	upload("'three' AS points", 200, "")
@@ -42,13 +44,13 @@ func TestCorrectionMustGradeStoredWork(t *testing.T) {
 
 func TestTrialSampleSpansTheScores(t *testing.T) {
 	for size := 1; size < 40; size++ {
-		grades := []grade{{}, {counted: submissionRow{ID: 1, Graded: true}}}
+		grades := []classdb.Grade{{}, {Counted: classdb.Submission{ID: 1, Graded: true}}}
 		for i := range size {
-			grades = append(grades, grade{counted: submissionRow{ID: 1, Points: float64(size - i), Maximum: 40}})
+			grades = append(grades, classdb.Grade{Counted: classdb.Submission{ID: 1, Points: float64(size - i), Maximum: 40}})
 		}
 		seen := map[int]bool{}
 		for _, g := range trialSample(grades) {
-			seen[int(g.counted.Points)] = true
+			seen[int(g.Counted.Points)] = true
 		}
 		if len(seen) != min(size, trialSize) || seen[0] || !seen[1] || !seen[size] {
 			t.Errorf("the sample of the scores 1 to %d is %v", size, seen)

@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -62,24 +64,24 @@ func newCourse(t *testing.T) *course {
 // skipMarks spares a test that looks for no copies a run of the grader, which would read Ada's released submission
 // again for its marks.
 func (c *course) skipMarks() *course {
-	c.db.MustExec(`UPDATE submission_detail SET marks = '[]'`)
+	c.db.SQLForTests().MustExec(`UPDATE submission_detail SET marks = '[]'`)
 	return c
 }
 
 func (c *course) setTime(utc string) {
-	now, err := parseLocalTime(utc, "UTC")
+	now, err := classdb.ParseLocalTime(utc, "UTC")
 	check(c.t, err)
 	c.clock.Store(now)
 }
 
 // asStaff takes a line such as "GET class".
 func (c *course) asStaff(key, line, body string) *httptest.ResponseRecorder {
-	return c.send(strings.Replace(line, " ", " /api/teacher/", 1), body, c.cookie(teacherRole, key)...)
+	return c.send(strings.Replace(line, " ", " /api/teacher/", 1), body, c.cookie(signin.Teacher, key)...)
 }
 
 func (c *course) must(line, body string) string {
 	c.t.Helper()
-	w := c.asStaff(c.key, line, body)
+	w := c.asStaff(c.key(), line, body)
 	if w.Code != 200 {
 		c.t.Fatalf("%s: %d %s", line, w.Code, w.Body)
 	}
@@ -88,11 +90,11 @@ func (c *course) must(line, body string) string {
 
 func (c *course) rejects(line, body, reason string) {
 	c.t.Helper()
-	expect(c.t, c.asStaff(c.key, line, body), 400, reason)
+	expect(c.t, c.asStaff(c.key(), line, body), 400, reason)
 }
 
 func (c *course) as(s *student, line, body string) *httptest.ResponseRecorder {
-	return c.send(line, body, c.cookie(studentRole, c.currentKey(s))...)
+	return c.send(line, body, c.cookie(signin.Student, c.currentKey(s))...)
 }
 
 // exports compares columns of a student's first row in a CSV file.

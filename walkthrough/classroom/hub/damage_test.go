@@ -33,7 +33,7 @@ func TestDamageIsReported(t *testing.T) {
 		Name       string
 		Page, Size int
 	}
-	check(t, c.db.Select(&roots, `SELECT name, page, page_size AS size FROM pragma_page_size,
+	check(t, c.db.SQLForTests().Select(&roots, `SELECT name, page, page_size AS size FROM pragma_page_size,
 		(SELECT name, rootpage AS page FROM sqlite_schema WHERE type = 'table' UNION SELECT 'sqlite_schema', 1)`))
 	for _, root := range roots {
 		damaged := slices.Clone(intact)

@@ -1,22 +1,18 @@
 package hub
 
 import (
-	"database/sql"
-	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/jmoiron/sqlx"
-
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // Saved work records the identity of its exercise, and resumes after any edit that keeps it. Work that d4a9d98 saved
-// records only the whole text. The table replaced_text (additions.sql) lets it survive such an edit too.
+// records only the whole text. The table replaced_text lets it survive such an edit too.
 
 // recordReplacedText remembers the edition that a is about to replace, unless an earlier one is recorded.
-func (h *hub) recordReplacedText(tx *sqlx.Tx, a *assignment) error {
-	replaced := h.replacedBy(a)
+func (a *assignment) recordReplacedText(e classdb.Edit, replaced *assignment) error {
 	if replaced == nil {
 		return nil
 	}
@@ -24,19 +20,14 @@ func (h *hub) recordReplacedText(tx *sqlx.Tx, a *assignment) error {
 	if old == a.exercise.Edition() || old.Identity == "" {
 		return nil
 	}
-	_, err := tx.Exec(`INSERT OR IGNORE INTO replaced_text VALUES (?, ?, ?)`, replaced.ID, old.Text, old.Identity)
-	return err
+	return e.AddReplacedText(replaced.ID, old.Text, old.Identity)
 }
 
 // acceptReplacedText makes a stored assignment accept the work for the recorded text, if only its prose differs.
 // It changes a, so it must precede publish.
-func (a *assignment) acceptReplacedText(db sqlx.Queryer) error {
-	err := sqlx.Get(db, &a.earlierText, `SELECT checksum FROM replaced_text WHERE assignment = ? AND identity = ?`,
-		a.ID, a.exercise.Edition().Identity)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil
-	}
-	if err != nil {
+func (a *assignment) acceptReplacedText(find func(id int64, identity string) (string, error)) (err error) {
+	a.earlierText, err = find(a.ID, a.exercise.Edition().Identity)
+	if err != nil || a.earlierText == "" {
 		return err
 	}
 	a.grader, err = exercise.WithEarlierText(a.exercise, a.earlierText).Grader()

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // checkExam tries an unpublished exam in a container, unless the published one is the same.
@@ -56,7 +58,7 @@ func (h *hub) startExam(_ http.ResponseWriter, r *http.Request, s *student) (any
 	}
 	s.life.Lock()
 	defer s.life.Unlock()
-	if p := h.phaseFor(s, a.ID); p != unstarted && p != opened {
+	if p := h.phaseFor(s, a.ID); p != classdb.Unstarted && p != classdb.Opened {
 		return nil, errors.New("this exam is not open")
 	}
 	if err := h.switchTo(s, a.ID); err != nil {

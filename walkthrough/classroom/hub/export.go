@@ -12,51 +12,36 @@ import (
 	"strconv"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/submission"
 )
 
 // settledGrades returns everyone's grades for some assignments, unless one is about to change.
-func (h *hub) settledGrades(assignments ...*assignment) ([]grade, error) {
+func (h *hub) settledGrades(assignments ...*assignment) ([]classdb.Grade, error) {
 	grades, err := h.grades(assignments, h.everyone()...)
-	if slices.ContainsFunc(grades, func(g grade) bool { return g.Collecting || g.Grading }) {
+	if slices.ContainsFunc(grades, func(g classdb.Grade) bool { return g.Collecting || g.Grading }) {
 		return nil, problem{http.StatusConflict, "a submission is still being graded or collected; try again in a moment"}
 	}
 	return grades, err
 }
 
 // compared returns one result per grade, with the suspected copies.
-func (h *hub) compared(grades []grade) (_ *lab.Class, err error) {
+func (h *hub) compared(grades []classdb.Grade) (_ *lab.Class, err error) {
 	class := new(lab.Class)
 	for _, g := range grades {
 		result := lab.Handin{Refused: "no submission"}
-		if g.counted.ID != 0 {
-			if result, err = h.result(g.counted); err != nil {
+		if g.Counted.ID != 0 {
+			if result, err = h.result(g.Counted); err != nil {
 				return nil, err
 			}
 		}
-		result.Student = g.person.Name
-		result.File = g.person.Name
+		result.Student = g.Person.Name
+		result.File = g.Person.Name
 		class.Handins = append(class.Handins, result)
 	}
 	class.Compare()
 	return class, nil
-}
-
-func (g *grade) status() string {
-	switch {
-	case g.Excused:
-		return "excused"
-	case g.Failure != "":
-		return "not collected: " + g.Failure
-	case g.Collected:
-		return "collected"
-	case g.counted.ID != 0:
-		return "submitted"
-	case g.Started:
-		return "started"
-	}
-	return "not started"
 }
 
 // formatScore returns two cells, which are empty if there is no score.
@@ -72,25 +57,25 @@ var recordHeadings = []string{
 	"hints", "solutions viewed", "restarts", "automatic points", "comment", "graded by",
 }
 
-func (g *grade) recordCells(a *assignment) []string {
+func recordCells(g classdb.Grade, a *assignment) []string {
 	return []string{
-		g.person.Email, g.person.Login, g.person.Number, g.status(),
-		a.formatTime(g.record.StartedAt), a.formatTime(g.ReceivedAt), a.formatTime(g.Deadline),
+		g.Person.Email, g.Person.Login, g.Person.Number, g.Status(),
+		a.FormatTime(g.Record.StartedAt), a.FormatTime(g.ReceivedAt), a.FormatTime(g.Deadline),
 		strconv.Itoa(g.Hints), strconv.Itoa(g.Solutions), strconv.Itoa(g.Restarts),
-		formatScore(g.counted.Points, g.counted.Maximum)[0], g.record.Comment, g.record.GradedBy,
+		formatScore(g.Counted.Points, g.Counted.Maximum)[0], g.Record.Comment, g.Record.GradedBy,
 	}
 }
 
 // causeHeadings come last in both exports, so that the other columns keep their positions.
 var causeHeadings = []string{"score changed at", "score changed by", "work restored"}
 
-func (h *hub) causeCells(g grade, a *assignment) ([]string, error) {
-	changes, err := h.scoreChanges(g.pair)
-	var last scoreChange
+func (h *hub) causeCells(g classdb.Grade, a *assignment) ([]string, error) {
+	changes, err := h.db.Grades.Changes(g.Pair)
+	var last classdb.ScoreChange
 	if len(changes) > 0 {
 		last = changes[len(changes)-1]
 	}
-	return []string{a.formatTime(last.At), string(last.Cause), g.Recovery.describe(a)}, err
+	return []string{a.FormatTime(last.At), string(last.Cause), g.Recovery.Describe(&a.Assignment)}, err
 }
 
 // exportAll sends one row per assignment and student.
@@ -123,9 +108,9 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 				result.Refused = ""
 			}
 			rows = append(rows, slices.Concat(
-				[]string{g.person.Name, a.grader.Name},
+				[]string{g.Person.Name, a.grader.Name},
 				formatScore(g.Points, g.Maximum),
-				g.recordCells(a),
+				recordCells(g, a),
 				[]string{lab.Cell(result.Copies...), result.Refused, lab.Cell(result.Notes...)},
 				causes,
 			))
@@ -142,7 +127,8 @@ func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assign
 	if err != nil {
 		return nil, err
 	}
-	grades = slices.DeleteFunc(grades, func(g grade) bool { return !g.hasEntry() && !g.Excused && g.Failure == "" })
+	isEmpty := func(g classdb.Grade) bool { return !g.HasEntry() && !g.Excused && g.Failure == "" }
+	grades = slices.DeleteFunc(grades, isEmpty)
 	if len(grades) == 0 {
 		return nil, errNoSubmission
 	}
@@ -167,7 +153,7 @@ func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assign
 		if err != nil {
 			return nil, err
 		}
-		row := slices.Concat(rows[i+1], g.recordCells(a), causes)
+		row := slices.Concat(rows[i+1], recordCells(g, a), causes)
 		if g.Overridden || g.Excused {
 			score := formatScore(g.Points, g.Maximum)
 			row[pointsColumn] = score[0]
@@ -207,14 +193,14 @@ func (h *hub) writeSubmissions(a *assignment, out io.Writer) error {
 	}
 	archive := zip.NewWriter(out)
 	for _, g := range grades {
-		if g.counted.ID == 0 {
+		if g.Counted.ID == 0 {
 			continue
 		}
-		_, file, err := h.file(g.counted)
+		_, file, err := h.db.Submissions.File(g.Counted)
 		if err != nil {
 			return err
 		}
-		name := fmt.Sprintf("%.60s-%d.handin", submission.FileStem(g.person.Name), g.Student)
+		name := fmt.Sprintf("%.60s-%d.handin", submission.FileStem(g.Person.Name), g.Student)
 		w, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: time.Unix(g.ReceivedAt, 0)})
 		if err == nil {
 			_, err = w.Write(file)

@@ -3,8 +3,6 @@ package hub
 import (
 	"bytes"
 	"crypto/sha256"
-	"database/sql/driver"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"path"
@@ -61,15 +59,4 @@ func (f fileSums) differences(other fileSums) []string {
 // lacks returns the files whose change from base to corrected is missing in f.
 func (f fileSums) lacks(base, corrected fileSums) []string {
 	return slices.DeleteFunc(base.differences(corrected), func(name string) bool { return f[name] == corrected[name] })
-}
-
-// Value implements [driver.Valuer].
-func (f fileSums) Value() (driver.Value, error) {
-	text, err := json.Marshal(f)
-	return string(text), err
-}
-
-// Scan implements [database/sql.Scanner].
-func (f *fileSums) Scan(text any) error {
-	return json.Unmarshal(fmt.Appendf(nil, "%s", text), f)
 }

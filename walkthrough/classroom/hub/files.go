@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/submission"
 )
@@ -61,7 +62,7 @@ func (h *hub) serveOwnFiles(w http.ResponseWriter, r *http.Request, s *student) 
 		return nil, errNotFound
 	case a.Exam:
 		return nil, problem{http.StatusForbidden, "only the staff can download the files of an exam"}
-	case h.phaseFor(s, a.ID) != opened && h.hasRunningExam(s):
+	case h.phaseFor(s, a.ID) != classdb.Opened && h.hasRunningExam(s):
 		return nil, problem{http.StatusForbidden, "the files of a closed assignment are unavailable during an exam"}
 	}
 	return nil, h.sendFiles(w, r, s, a)

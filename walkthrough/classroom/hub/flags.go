@@ -1,7 +1,6 @@
 package hub
 
 import (
-	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 	"path/filepath"
 
 	flagrecord "kuberow/server/settings"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // Flags are the flags of kuberow class serve that a class stores. The command decides which those are.
@@ -31,18 +31,15 @@ func ReadFlags(file string) (_ Flags, err error) {
 	if err != nil {
 		return flags, err
 	}
-	db, err := openStore(path)
+	db, err := classdb.Open(path, nil) // reading records no time
 	if err != nil {
-		return flags, explainDamage(file, err)
+		return flags, classdb.ExplainDamage(file, err)
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	var text []byte
-	switch err := db.Get(&text, `SELECT flags FROM class_flags`); {
-	case errors.Is(err, sql.ErrNoRows):
-		err := db.Get(&flags.Unknown, `SELECT EXISTS (SELECT 1 FROM student)`) // or else its first start failed
-		return flags, explainDamage(file, err)
-	case err != nil:
-		return flags, explainDamage(file, err)
+	text, unknown, err := db.Class.Flags()
+	if err != nil || text == nil {
+		flags.Unknown = unknown
+		return flags, classdb.ExplainDamage(file, err)
 	}
 	if err := json.Unmarshal(text, &flags); err != nil {
 		return flags, fmt.Errorf("read the remembered flags in %s: %w; delete the row of the table class_flags, "+
@@ -54,6 +51,5 @@ func ReadFlags(file string) (_ Flags, err error) {
 // storeFlags comes after everything that a wrong flag can fail, and before the first request.
 func (h *hub) storeFlags() error {
 	text, _ := json.Marshal(h.Flags) // it has only strings
-	_, err := h.db.Exec(`INSERT OR REPLACE INTO class_flags (id, flags) VALUES (1, ?)`, string(text))
-	return err
+	return h.db.Class.SetFlags(text)
 }

@@ -109,6 +109,6 @@ func TestGradebookInventsNoScore(t *testing.T) {
 func TestRosterPreviewShowsAnotherName(t *testing.T) {
 	c := newCourse(t)
 	c.must("POST roster", "Name,Login\nAda,al\n")
-	expect(t, c.asStaff(c.key, "POST roster?preview", "Name,Login\nAda King,al\n"), 200, `"inFile":"Ada King"`)
-	expect(t, c.asStaff(c.key, "POST roster?preview", "Login\nal\n"), 200, `"otherNames":null`)
+	expect(t, c.asStaff(c.key(), "POST roster?preview", "Name,Login\nAda King,al\n"), 200, `"inFile":"Ada King"`)
+	expect(t, c.asStaff(c.key(), "POST roster?preview", "Login\nal\n"), 200, `"otherNames":null`)
 }

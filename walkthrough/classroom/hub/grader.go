@@ -1,13 +1,11 @@
 package hub
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/jmoiron/sqlx"
-
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -36,7 +34,7 @@ func (h *hub) gradePending() error {
 		if err := h.finishCorrections(); err != nil {
 			return err
 		}
-		pending, err := h.submissions(`result IS NULL OR typeof(marks) = 'null'`)
+		pending, err := h.db.Submissions.Pending()
 		if err != nil || len(pending) == 0 {
 			return err
 		}
@@ -49,26 +47,26 @@ func (h *hub) gradePending() error {
 
 // nextBatch returns submissions of one assignment, ordered by student and then by age. It never divides a student's,
 // so that no score comes from two versions of the assignment.
-func nextBatch(pending []submissionRow) (batch []submissionRow) {
-	byPair := map[pair][]submissionRow{}
+func nextBatch(pending []classdb.Submission) (batch []classdb.Submission) {
+	byPair := map[classdb.Pair][]classdb.Submission{}
 	for _, one := range pending {
-		byPair[one.pair] = append(byPair[one.pair], one)
+		byPair[one.Pair] = append(byPair[one.Pair], one)
 	}
 	newest := pending[len(pending)-1]
 	for _, one := range slices.Backward(pending) {
 		if one.Assignment == newest.Assignment && len(batch) < gradingBatch {
-			batch = append(batch, byPair[one.pair]...)
-			delete(byPair, one.pair)
+			batch = append(batch, byPair[one.Pair]...)
+			delete(byPair, one.Pair)
 		}
 	}
 	return batch
 }
 
-func (h *hub) gradeBatch(a *assignment, batch []submissionRow) (err error) {
+func (h *hub) gradeBatch(a *assignment, batch []classdb.Submission) (err error) {
 	names := make([]string, len(batch))
 	files := make([][]byte, len(batch))
 	for i, one := range batch {
-		if names[i], files[i], err = h.file(one); err != nil {
+		if names[i], files[i], err = h.db.Submissions.File(one); err != nil {
 			return err
 		}
 	}
@@ -81,35 +79,20 @@ func (h *hub) gradeBatch(a *assignment, batch []submissionRow) (err error) {
 	if h.assignment(a.ID).grader != a.grader { // it was corrected meanwhile, and the batch stays pending
 		return nil
 	}
+	stored := make([]classdb.Result, len(batch))
 	for i, one := range batch {
 		a.review(&results[i], names[i], one.AfterSolution)
+		if stored[i], err = storable(results[i]); err != nil {
+			return err
+		}
 	}
-	err = transact(h.db, func(tx *sqlx.Tx) error { return h.storeResults(tx, batch, results) })
+	err = h.db.Submissions.SetResults(batch, stored)
 	for _, one := range batch {
 		if s := h.student(one.Student); s != nil {
 			h.locked(s.notify)
 		}
 	}
 	return err
-}
-
-// storeResults records one change of the score for neighbors in the batch that have the same student and cause.
-func (h *hub) storeResults(tx *sqlx.Tx, batch []submissionRow, results []lab.Handin) error {
-	for next := 0; next < len(batch); {
-		first := batch[next]
-		write := func() error {
-			for ; next < len(batch) && batch[next].pair == first.pair && batch[next].Cause == first.Cause; next++ {
-				if err := storeResult(tx, batch[next].ID, results[next]); err != nil {
-					return err
-				}
-			}
-			return nil
-		}
-		if err := h.changeScore(tx, first.Cause, "", write, first.pair); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // review corrects a result with what only the hub knows: who sent it, and what happened in earlier attempts.
@@ -134,34 +117,22 @@ func (a *assignment) review(result *lab.Handin, name string, afterSolution bool)
 	}
 }
 
-// storeResult keeps an existing score: a submission from version 1 is read again only for its marks.
-func storeResult(tx *sqlx.Tx, id int64, result lab.Handin) error {
-	marks, _ := json.Marshal(result.Marks) // integers can always be encoded
-	if _, err := tx.Exec(`UPDATE submission_detail SET marks = ? WHERE id = ?`, string(marks), id); err != nil {
-		return err
-	}
-	result.Marks = nil
-	maximum := 0.0
-	note := result.Refused
-	for _, r := range result.Results {
-		maximum += float64(r.Points) + r.Fraction
-		if !r.Passed && note == "" {
-			note = r.Criterion
-		}
-	}
-	text, err := json.Marshal(result)
-	if err == nil {
-		_, err = tx.Exec(`UPDATE submission SET result = ?, points = ?, maximum = round(?, 4), note = ?
-			WHERE id = ? AND result IS NULL`, string(text), result.Score(), maximum, note, id)
-	}
-	return err
-}
-
 // retry repeats a failed collection, and the grading of submissions that got no score, such as after a timeout.
 func (h *hub) retry(s *student, a *assignment) error {
 	defer wake(h.ungraded)
 	h.locked(func() { delete(s.failures, a.ID) })
-	_, err := h.db.Exec(`UPDATE submission SET result = NULL, note = NULL
-		WHERE student = ? AND assignment = ? AND maximum = 0`, s.ID, a.ID)
+	return h.db.Submissions.Retry(s.pair(a.ID))
+}
+
+// finishCorrections reports those whose submissions have all been graded again.
+func (h *hub) finishCorrections() error {
+	finished, err := h.db.Assignments.FinishCorrections()
+	for _, c := range finished {
+		scores := fmt.Sprint(*c.Changed, " scores")
+		if *c.Changed == 1 {
+			scores = "1 score"
+		}
+		h.log.Printf("replacing %s changed %s", h.assignment(c.Assignment).Name, scores)
+	}
 	return err
 }

@@ -7,45 +7,25 @@ import (
 	"testing"
 
 	"kuberow/walkthrough/classroom/drill"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/submission"
 )
 
 func (c *course) adasWork() []byte {
-	_, file, err := c.file(submissionRow{ID: 1})
+	_, file, err := c.db.Submissions.File(classdb.Submission{ID: 1})
 	check(c.t, err)
 	return file
 }
 
-func TestWhichSubmissionCounts(t *testing.T) {
-	own := func(points float64) submissionRow { return submissionRow{Points: points, Maximum: 9} }
-	collected := func(points float64) submissionRow { return submissionRow{Points: points, Maximum: 9, Collected: true} }
-	for _, c := range []struct {
-		all          []submissionRow
-		latest, best int
-	}{
-		{[]submissionRow{own(9), own(2)}, 1, 0},
-		{[]submissionRow{own(5), collected(0)}, 0, 0},
-		{[]submissionRow{own(5), collected(5)}, 0, 0},
-		{[]submissionRow{own(9), own(2), collected(5)}, 2, 0},
-		{[]submissionRow{collected(5), own(2)}, 1, 0},
-		{[]submissionRow{own(0), {}}, 1, 0},
-		{[]submissionRow{{}, collected(0)}, 1, 1},
-	} {
-		if countLatest.choose(c.all) != c.all[c.latest] || countBest.choose(c.all) != c.all[c.best] {
-			t.Errorf("%+v: got %+v and %+v", c, countLatest.choose(c.all), countBest.choose(c.all))
-		}
-	}
-}
-
 func TestBestSubmissionOutlastsManyOthers(t *testing.T) {
 	c := newCourse(t)
-	for i := range 2 * submissionsKept {
+	for i := range 2 * classdb.SubmissionsKept {
 		check(t, c.store(c.ada.ID, 2, fmt.Append(nil, i), false))
-		expect(t, c.asStaff(c.key, "GET grades.csv", ""), 409, "still being graded")
-		c.db.MustExec(`UPDATE submission SET result = '{}', points = 3, maximum = 20 WHERE result IS NULL`)
+		expect(t, c.asStaff(c.key(), "GET grades.csv", ""), 409, "still being graded")
+		c.db.SQLForTests().MustExec(`UPDATE submission SET result = '{}', points = 3, maximum = 20 WHERE result IS NULL`)
 	}
-	if all, err := c.submissions(`student = 1`); len(all) != submissionsKept+1 {
+	if all, err := c.db.Submissions.Of(c.ada.pair(2)); len(all) != classdb.SubmissionsKept+1 {
 		t.Errorf("%d are kept: %v", len(all), err)
 	}
 	c.exports("grades.csv", "Ada", map[string]string{"points": "3"})
@@ -57,11 +37,11 @@ func TestDeadlineCollectsAndFindsCopies(t *testing.T) {
 	c := newCourse(t)
 	c.must("POST assignments/2/settings", `{"due": "2030-03-02T00:00", "timeZone": "Asia/Tokyo"}`)
 	c.setTime("2030-03-01T15:00")
-	expect(t, c.asStaff(c.key, "POST assignments/2/gradebook", "Name\nAda\n"), 409, "collected")
+	expect(t, c.asStaff(c.key(), "POST assignments/2/gradebook", "Name\nAda\n"), 409, "collected")
 	for _, s := range c.everyone() {
 		check(t, c.markStarted(s, 2))
-		check(t, c.setSnapshot(s, 2, c.adasWork()))
-		check(t, c.setLaterSnapshot(s, 2, nil))
+		check(t, c.db.Work.SetSnapshot(s.pair(2), c.adasWork()))
+		check(t, c.db.Work.SetLaterSnapshot(s.pair(2), nil))
 		c.collectDue(s)
 	}
 	check(t, c.gradePending())
@@ -77,11 +57,11 @@ func TestDeadlineCollectsAndFindsCopies(t *testing.T) {
 func TestLaterSnapshotEndsWithItsSnapshot(t *testing.T) {
 	c := newCourse(t)
 	for _, next := range []string{"newer work", ""} {
-		check(t, c.setSnapshot(c.ada, 2, []byte("work")))
-		check(t, c.setLaterSnapshot(c.ada, 2, []byte("later")))
-		check(t, c.setSnapshot(c.ada, 2, []byte(next)))
+		check(t, c.db.Work.SetSnapshot(c.ada.pair(2), []byte("work")))
+		check(t, c.db.Work.SetLaterSnapshot(c.ada.pair(2), []byte("later")))
+		check(t, c.db.Work.SetSnapshot(c.ada.pair(2), []byte(next)))
 		var left bool
-		check(t, c.db.Get(&left, `SELECT count(*) FROM later_snapshot`))
+		check(t, c.db.SQLForTests().Get(&left, `SELECT count(*) FROM later_snapshot`))
 		if left {
 			t.Errorf("it is left beside the snapshot %q", next)
 		}

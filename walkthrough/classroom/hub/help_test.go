@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 )
 
 const graceAsked = "What is a ReplicaSet?" // in the class of newCourse
@@ -17,11 +20,11 @@ func replyForm(text, question string) string {
 }
 
 // helpOf returns what a student's page gets.
-func (c *course) helpOf(s *student) (waiting bool, replies []reply) {
+func (c *course) helpOf(s *student) (waiting bool, replies []classdb.Reply) {
 	c.t.Helper()
 	var v struct {
 		Waiting bool
-		Replies []reply
+		Replies []classdb.Reply
 	}
 	check(c.t, json.Unmarshal(c.as(s, "GET /api/view", "").Body.Bytes(), &v))
 	return v.Waiting, v.Replies
@@ -32,25 +35,25 @@ func TestReplyIsStoredUnchangedAndEndsTheRequest(t *testing.T) {
 	c.must("POST assistants", `{"name": "Tess"}`)
 	_, changed := c.viewOf(c.grace)
 	const text = "  <script>alert(1)</script> &amp; 'x'\n\tZoë\u00a0👩‍🏫"
-	expect(t, c.asStaff(c.assistants[0].Key, "POST students/2/replies", replyForm(text, graceAsked)), 200, "")
+	expect(t, c.asStaff(c.gate.Staff()[1].Key, "POST students/2/replies", replyForm(text, graceAsked)), 200, "")
 	select {
 	case <-changed:
 	default:
 		t.Error("the student's sockets were not notified")
 	}
-	want := []reply{{ID: 1, At: c.now(), Author: "Tess", Question: graceAsked, Text: text}}
+	want := []classdb.Reply{{ID: 1, At: c.now(), Author: "Tess", Question: graceAsked, Text: text}}
 	if waiting, got := c.helpOf(c.grace); waiting || !slices.Equal(got, want) {
 		t.Errorf("got waiting %t and %+v, want %+v", waiting, got, want)
 	}
-	expect(t, c.asStaff(c.key, "GET class", ""), 200, `"replies":1,"unread":1`)
+	expect(t, c.asStaff(c.key(), "GET class", ""), 200, `"replies":1,"unread":1`)
 
 	c.must("POST students/2/replies", replyForm("One more thing.", ""))
 	expect(t, c.as(c.grace, "POST /api/replies/1/read", "{}"), 200, "")
 	if _, got := c.helpOf(c.grace); len(got) != 1 || got[0].Text != "One more thing." {
 		t.Errorf("after the first was read, the page gets %+v", got)
 	}
-	expect(t, c.asStaff(c.key, "GET class", ""), 200, `"replies":2,"unread":1`)
-	expect(t, c.asStaff(c.key, "GET students/2/replies", ""), 200, `"read":true`)
+	expect(t, c.asStaff(c.key(), "GET class", ""), 200, `"replies":2,"unread":1`)
+	expect(t, c.asStaff(c.key(), "GET students/2/replies", ""), 200, `"read":true`)
 	expect(t, c.as(c.grace, "GET /api/replies", ""), 200, `"read":true`)
 }
 
@@ -61,14 +64,14 @@ func TestReplyLeavesANewerQuestionWaiting(t *testing.T) {
 	if waiting, got := c.helpOf(c.grace); !waiting || len(got) != 1 || got[0].Question != graceAsked {
 		t.Errorf("got waiting %t and %+v", waiting, got)
 	}
-	expect(t, c.asStaff(c.key, "GET class", ""), 200, "And a Job?")
+	expect(t, c.asStaff(c.key(), "GET class", ""), 200, "And a Job?")
 }
 
 func TestInvalidReplyChangesNothing(t *testing.T) {
 	c := newCourse(t)
 	c.rejects("POST students/2/replies", replyForm(" \n", graceAsked), "the reply is empty")
 	c.rejects("POST students/2/replies", replyForm(strings.Repeat("é", 2001), graceAsked), "the limit is 2000")
-	expect(t, c.asStaff(c.key, "POST students/9/replies", replyForm("Hello", "")), 404, "")
+	expect(t, c.asStaff(c.key(), "POST students/9/replies", replyForm("Hello", "")), 404, "")
 	if waiting, got := c.helpOf(c.grace); !waiting || len(got) != 0 {
 		t.Errorf("got waiting %t and %+v", waiting, got)
 	}
@@ -90,7 +93,7 @@ func TestOnlyItsStudentAndTheStaffGetAReply(t *testing.T) {
 		lines = append(lines, strings.Replace(line, " ", " /api/teacher/", 1))
 	}
 	for _, line := range lines {
-		for _, cookie := range [][]string{nil, c.cookie(studentRole, c.ada.Key), c.cookie(teacherRole, c.ada.Key)} {
+		for _, cookie := range [][]string{nil, c.cookie(signin.Student, c.ada.Key), c.cookie(signin.Teacher, c.ada.Key)} {
 			if w := c.send(line, `{"student": 2}`, cookie...); strings.Contains(w.Body.String(), secret) {
 				t.Errorf("%s with %q reveals the reply", line, cookie)
 			}
@@ -104,7 +107,7 @@ func TestOnlyItsStudentAndTheStaffGetAReply(t *testing.T) {
 	c.must("POST students/2/remove", "")
 	c.must("POST students/2/delete", "")
 	var left int
-	check(t, c.db.Get(&left, `SELECT count(*) FROM help_reply`))
+	check(t, c.db.SQLForTests().Get(&left, `SELECT count(*) FROM help_reply`))
 	if left != 0 {
 		t.Errorf("deleting the student left %d replies", left)
 	}
@@ -127,7 +130,7 @@ func TestReleasedClassOpensWholeAndKeepsAReply(t *testing.T) {
 		if got := c.must("GET grades.csv", ""); got != string(exported) {
 			t.Errorf("the export is:\n%swant:\n%s", got, exported)
 		}
-		expect(t, c.asStaff(c.assistants[0].Key, "GET class", ""), 200, question)
+		expect(t, c.asStaff(c.gate.Staff()[1].Key, "GET class", ""), 200, question)
 		c.must("POST students/2/replies", replyForm("Describe it.", question))
 	})
 	session(t, Config{}, func(c *course) {
@@ -140,17 +143,18 @@ func TestReleasedClassOpensWholeAndKeepsAReply(t *testing.T) {
 // expectRowsOf compares each table of another file with the class's, except for the row that records the file's path.
 func (c *course) expectRowsOf(path string) {
 	c.t.Helper()
-	c.db.MustExec(`ATTACH ? AS released`, path)
-	defer c.db.MustExec(`DETACH released`)
+	c.db.SQLForTests().MustExec(`ATTACH ? AS released`, path)
+	defer c.db.SQLForTests().MustExec(`DETACH released`)
 	var tables []string
-	check(c.t, c.db.Select(&tables, `SELECT name FROM released.sqlite_schema WHERE type = 'table' AND name <> 'class'`))
+	check(c.t, c.db.SQLForTests().Select(&tables,
+		`SELECT name FROM released.sqlite_schema WHERE type = 'table' AND name <> 'class'`))
 	if len(tables) < 20 {
 		c.t.Fatalf("%s has only the tables %q", path, tables)
 	}
 	for _, table := range tables {
 		var lost int
 		const query = `SELECT count(*) FROM (SELECT * FROM released.%[1]s EXCEPT SELECT * FROM main.%[1]s)`
-		check(c.t, c.db.Get(&lost, fmt.Sprintf(query, table)))
+		check(c.t, c.db.SQLForTests().Get(&lost, fmt.Sprintf(query, table)))
 		if lost != 0 {
 			c.t.Errorf("%d rows of %s have changed", lost, table)
 		}

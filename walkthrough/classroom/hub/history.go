@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/inspect/webui"
@@ -96,11 +97,12 @@ func (h *hub) openHistory(w http.ResponseWriter, r *http.Request, s *student) (a
 // historyOf changes nothing for the student. Without an ID, it returns the submission that counts.
 func (h *hub) historyOf(ctx context.Context, s *student, assignment, id int64) ([]byte, error) {
 	if assignment != 0 {
-		all, err := h.submissions(`student = ? AND assignment = ? AND ? IN (0, id)`, s.ID, assignment, id)
+		all, err := h.db.Submissions.Of(s.pair(assignment))
+		all = slices.DeleteFunc(all, func(one classdb.Submission) bool { return id != 0 && one.ID != id })
 		if err != nil || len(all) == 0 {
 			return nil, errors.Join(err, errNotFound)
 		}
-		_, file, err := h.file(h.assignment(assignment).Counts.choose(all))
+		_, file, err := h.db.Submissions.File(h.assignment(assignment).Counts.Choose(all))
 		return file, err
 	}
 	var r *run

@@ -5,7 +5,7 @@
 //	                             class.db
 //
 // Each student has at most one container, for their current assignment (lifecycle.go). The hub copies its home
-// directory and submissions into one SQLite file (schema.sql), and grades them there (grader.go).
+// directory and submissions into one SQLite file (internal/classdb), and grades them there (grader.go).
 //
 // Students control their browsers and their containers, and the hub trusts neither. It never unpacks or executes what
 // a container sends, and serves it as HTML only in the application tab's sandbox.
@@ -27,9 +27,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/jmoiron/sqlx"
-
 	"kuberow/walkthrough/classroom/hub/engine"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/web"
 )
 
@@ -62,17 +62,16 @@ type Config struct {
 
 type hub struct {
 	Config
-	ctx     context.Context // ends at shutdown
-	db      *sqlx.DB
-	pool    *engine.Pool
-	id      string // distinguishes this class's containers
-	log     *log.Logger
-	guesses *guessLimiter
+	ctx  context.Context // ends at shutdown
+	db   *classdb.DB
+	pool *engine.Pool
+	id   string // distinguishes this class's containers
+	log  *log.Logger
+	gate *signin.Gate
 
-	cookieSuffix string
-	counts       counting        // for new assignments
-	exams        []assignRequest // from the command line; they wait for the pool, which tries them
-	timetable    *timetable      // likewise, because it can have exams; nil if there is nothing to load
+	counts    classdb.Counting // for new assignments
+	exams     []assignRequest  // from the command line; they wait for the pool, which tries them
+	timetable *timetable       // likewise, because it can have exams; nil if there is nothing to load
 
 	starting   chan struct{} // holds a value for each container that is starting
 	collecting chan struct{} // and for each student whose work is being collected
@@ -85,16 +84,11 @@ type hub struct {
 	recording sync.Mutex // held from writing a record, assignment or request for help until memory has it too
 
 	mu          sync.Mutex // guards the fields below, and most of each student's
-	code        string
-	key         string // the teacher's
 	enrolling   bool
 	outage      string        // names the engines that do not respond
 	assignments []*assignment // in the order of their IDs; an element is replaced, never changed
 	weeks       []week        // of the schedule; replaced, never changed
 	students    []*student    // without the removed ones
-	assistants  []staff
-	strangers   []string            // see strangers.go
-	streams     map[net.Conn]string // see track
 }
 
 var errShuttingDown = problem{http.StatusServiceUnavailable, "the class is shutting down"}
@@ -125,8 +119,8 @@ func Serve(ctx context.Context, c Config) (err error) {
 		return errors.Join(err, h.pool.Close(context.WithoutCancel(ctx), h.containers()))
 	}
 	// The workers log too, so the links come first. The listener already accepts connections.
-	h.log.Printf("students join at %s with the code %s", c.URL, h.code)
-	h.log.Printf("the teacher's page is %s (keep this link private)", h.staffLink(h.key))
+	h.log.Printf("students join at %s with the code %s", c.URL, h.gate.Code())
+	h.log.Printf("the teacher's page is %s (keep this link private)", h.gate.StaffLink(h.gate.Staff()[0].Key))
 	var cancel context.CancelFunc
 	h.ctx, cancel = context.WithCancel(ctx)
 	h.workers.Go(h.runGrader)
@@ -137,7 +131,7 @@ func Serve(ctx context.Context, c Config) (err error) {
 	server := &http.Server{
 		Handler: h.routes(), TLSConfig: c.TLS, ErrorLog: log.New(io.Discard, "", 0),
 		BaseContext:    func(net.Listener) context.Context { return h.ctx },
-		ConnContext:    withConnection,
+		ConnContext:    signin.WithConnection,
 		MaxHeaderBytes: 32 << 10, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
 	}
 	context.AfterFunc(h.ctx, func() { _ = server.Close() })
@@ -168,21 +162,21 @@ func open(ctx context.Context, c Config) (*hub, error) {
 		return nil, err
 	}
 	h := &hub{
-		Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0), guesses: newGuessLimiter(),
+		Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0),
 		starting: make(chan struct{}, 4), collecting: make(chan struct{}, 8), ungraded: make(chan struct{}, 1),
-		streams: map[net.Conn]string{}, timetable: timetable,
+		timetable: timetable,
 	}
-	if h.db, err = openStore(path); err != nil {
-		return nil, explainDamage(c.File, err)
+	if h.db, err = classdb.Open(path, h.now); err != nil {
+		return nil, classdb.ExplainDamage(c.File, err)
 	}
-	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadAssistants(), h.loadWeeks()); err == nil {
+	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadWeeks()); err == nil {
 		err = h.loadClass(path)
 	}
 	if err == nil {
 		err = h.assignArguments(append(requests, h.scheduledSources()...))
 	}
 	if err != nil {
-		return nil, errors.Join(explainDamage(c.File, err), h.db.Close())
+		return nil, errors.Join(classdb.ExplainDamage(c.File, err), h.db.Close())
 	}
 	h.warnOfDamage()
 	return h, nil
@@ -241,4 +235,35 @@ func (h *hub) locked(f func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	f()
+}
+
+// warnOfDamage does not stop the hub, so that the teacher can still export what is readable.
+func (h *hub) warnOfDamage() {
+	switch intact, err := h.db.IsIntact(); {
+	case err != nil:
+		h.log.Printf("warning: check the class's file: %v", classdb.ExplainDamage(h.File, err))
+	case !intact:
+		h.log.Printf("warning: %s is damaged, so some work may be unreadable (see kuberow docs class)", h.File)
+	}
+}
+
+// loadClass reads the class's row, and says what the teacher must know about a backup or a copy.
+func (h *hub) loadClass(path string) error {
+	class, err := h.db.Class.Claim(path, h.NewTeacherKey)
+	if err != nil {
+		return err
+	}
+	if class.IsBackup {
+		h.log.Print("this is a backup; if you replaced a link or removed someone after making it, do that again")
+	}
+	if class.CopyOf != "" && !h.NewTeacherKey {
+		h.log.Printf("this is a copy of %s, with the same links; --new-teacher-key replaces the teacher's", class.CopyOf)
+	}
+	h.id = class.Label
+	h.enrolling = class.Enrolling
+	h.counts = class.Counts
+	h.gate, err = signin.Open(h.db, class, h.URL, signin.Proxy{
+		UserHeader: h.UserHeader, Trusted: h.TrustedProxies, OnLoopback: h.Proxied,
+	})
+	return err
 }

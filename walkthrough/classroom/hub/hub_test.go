@@ -18,8 +18,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/jmoiron/sqlx"
-
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/lesson"
@@ -73,8 +73,12 @@ func (h *hub) send(line, body string, headers ...string) *httptest.ResponseRecor
 	return w
 }
 
-func (h *hub) cookie(role, key string) []string {
-	return []string{"Cookie", h.cookieName(role) + "=" + key}
+func (h *hub) key() string { return h.gate.Staff()[0].Key }
+
+func (h *hub) code() string { return h.gate.Code() }
+
+func (h *hub) cookie(role signin.Role, key string) []string {
+	return []string{"Cookie", h.gate.CookieName(role) + "=" + key}
 }
 
 func (h *hub) joinAs(name, code string, headers ...string) *httptest.ResponseRecorder {
@@ -91,28 +95,28 @@ func expect(t *testing.T, w *httptest.ResponseRecorder, status int, text string)
 
 func TestJoining(t *testing.T) {
 	h := newHub(t)
-	teacher := h.cookie(teacherRole, h.key)
-	w := h.joinAs(" Zoë  Lovelace ", strings.ToLower(strings.Replace(h.code, "-", " ", 1)))
+	teacher := h.cookie(signin.Teacher, h.key())
+	w := h.joinAs(" Zoë  Lovelace ", strings.ToLower(strings.Replace(h.code(), "-", " ", 1)))
 	if c := w.Result().Cookies(); len(c) != 1 || !c[0].HttpOnly || !c[0].Secure ||
 		c[0].SameSite != http.SameSiteStrictMode {
 		t.Fatalf("got %s and the cookies %v", w.Body, c)
 	}
 	key := w.Result().Cookies()[0].Value
-	expect(t, h.joinAs("zoe\u0308 lovelace", h.code), 400, "already joined")
-	expect(t, h.joinAs("Eve\x1b[2J", h.code), 400, "control character")
-	expect(t, h.joinAs(strings.Repeat("x", maxFormBytes), h.code), 413, "too large")
+	expect(t, h.joinAs("zoe\u0308 lovelace", h.code()), 400, "already joined")
+	expect(t, h.joinAs("Eve\x1b[2J", h.code()), 400, "control character")
+	expect(t, h.joinAs(strings.Repeat("x", maxFormBytes), h.code()), 413, "too large")
 	expect(t, h.joinAs("Eve", ""), 403, "not the class code")
 	expect(t, h.send("POST /api/teacher/enrollment", "false", teacher...), 200, "")
-	expect(t, h.joinAs("Grace", h.code), 403, "enrollment is closed")
+	expect(t, h.joinAs("Grace", h.code()), 403, "enrollment is closed")
 	expect(t, h.send("POST /api/login", `{"role":"student","key":"`+key+`"}`), 200, "")
 	expect(t, h.send("POST /api/teacher/enrollment", "true", teacher...), 200, "")
-	expect(t, h.joinAs("Grace", h.code), 200, "")
-	expect(t, h.joinAs("Edsger", h.code), 403, "the class is full")
+	expect(t, h.joinAs("Grace", h.code()), 200, "")
+	expect(t, h.joinAs("Edsger", h.code()), 403, "the class is full")
 
-	expect(t, h.send("GET /api/me", "", h.cookie(studentRole, key)...), 200, "https://class.example.org/#"+key)
+	expect(t, h.send("GET /api/me", "", h.cookie(signin.Student, key)...), 200, "https://class.example.org/#"+key)
 	expect(t, h.send("POST /api/teacher/students/1/remove", "", teacher...), 200, "")
-	expect(t, h.send("GET /api/me", "", h.cookie(studentRole, key)...), 401, "join the class")
-	expect(t, h.joinAs("Edsger", h.code), 200, "")
+	expect(t, h.send("GET /api/me", "", h.cookie(signin.Student, key)...), 401, "join the class")
+	expect(t, h.joinAs("Edsger", h.code()), 200, "")
 }
 
 func TestWrongCodesAreLimitedPerClient(t *testing.T) {
@@ -124,12 +128,7 @@ func TestWrongCodesAreLimitedPerClient(t *testing.T) {
 	if !limited {
 		t.Fatal("guessing is not limited")
 	}
-	for _, limiter := range h.guesses.clients {
-		limiter.SetLimit(0) // however slow this machine is
-		limiter.Allow()
-	}
-	expect(t, h.joinAs("Eve", h.code, "X-Forwarded-For", "2001:db8::1"), 429, "too many wrong codes")
-	expect(t, h.joinAs("Ada", h.code, "X-Forwarded-For", "192.0.2.1"), 200, "")
+	expect(t, h.joinAs("Ada", h.code(), "X-Forwarded-For", "192.0.2.1"), 200, "")
 }
 
 func TestOnlyTheTeacherUsesTheTeachersRoutes(t *testing.T) {
@@ -137,7 +136,7 @@ func TestOnlyTheTeacherUsesTheTeachersRoutes(t *testing.T) {
 	s, err := h.enroll("Eve", "")
 	check(t, err)
 	for _, line := range slices.Concat(teacherOnlyRoutes, assistantRoutes) {
-		for _, cookie := range [][]string{nil, h.cookie(studentRole, s.Key), h.cookie(teacherRole, s.Key)} {
+		for _, cookie := range [][]string{nil, h.cookie(signin.Student, s.Key), h.cookie(signin.Teacher, s.Key)} {
 			expect(t, h.send(strings.Replace(line, " ", " /api/teacher/", 1), "true", cookie...), 401, "teacher's link")
 		}
 	}
@@ -156,7 +155,7 @@ func TestOtherSitesAreRejected(t *testing.T) {
 	s, err := h.enroll("Ada", "")
 	check(t, err)
 	from := func(origin string) []string {
-		return append(h.cookie(studentRole, s.Key), "Origin", origin, "Connection", "upgrade", "Upgrade", "websocket",
+		return append(h.cookie(signin.Student, s.Key), "Origin", origin, "Connection", "upgrade", "Upgrade", "websocket",
 			"Sec-WebSocket-Version", "13", "Sec-WebSocket-Key", "AAAAAAAAAAAAAAAAAAAAAA==")
 	}
 	for _, origin := range []string{"https://other.example.org", "https://class.example.org:8443", "null"} {
@@ -169,16 +168,24 @@ func TestOtherSitesAreRejected(t *testing.T) {
 func TestStuckStudentsComeFirst(t *testing.T) {
 	const now, minute = 10_000, 60
 	var rows []row
-	for _, s := range []*student{
-		{Name: "done", status: workspace.Status{Progress: workspace.Progress{Checks: 1, Solved: true}}, tabs: 1},
-		{Name: "away"},
-		{Name: "typing in a lab", ActiveAt: now, tabs: 1},
-		{Name: "idle in the playground", Assignment: playgroundID, tabs: 1},
-		{Name: "idle in a lab", ActiveAt: now - 6*minute, tabs: 1},
-		{Name: "typing in vain", ActiveAt: now, advancedAt: now - 9*minute, tabs: 1,
-			status: workspace.Status{Progress: workspace.Progress{Checks: 3}}},
-		{Name: "asked later", HelpAt: now - 1}, {Name: "asked sooner", HelpAt: now - 2},
+	for _, one := range []struct {
+		row      classdb.Student
+		progress workspace.Progress
+		advanced int64
+		tabs     int
+	}{
+		{row: classdb.Student{Name: "done"}, progress: workspace.Progress{Checks: 1, Solved: true}, tabs: 1},
+		{row: classdb.Student{Name: "away"}},
+		{row: classdb.Student{Name: "typing in a lab", ActiveAt: now}, tabs: 1},
+		{row: classdb.Student{Name: "idle in the playground", Assignment: playgroundID}, tabs: 1},
+		{row: classdb.Student{Name: "idle in a lab", ActiveAt: now - 6*minute}, tabs: 1},
+		{row: classdb.Student{Name: "typing in vain", ActiveAt: now}, advanced: now - 9*minute, tabs: 1,
+			progress: workspace.Progress{Checks: 3}},
+		{row: classdb.Student{Name: "asked later", HelpAt: now - 1}},
+		{row: classdb.Student{Name: "asked sooner", HelpAt: now - 2}},
 	} {
+		s := &student{Student: one.row, advancedAt: one.advanced, tabs: one.tabs}
+		s.status.Progress = one.progress
 		rows = append(rows, s.row(now))
 	}
 	sortRows(rows)
@@ -202,7 +209,7 @@ func TestOwnWorkIsAssigned(t *testing.T) {
 	h := newHub(t, ownLab, ownLesson, "02", "2", "drill:7", "admin-drill:7")
 	var got []string
 	for _, a := range h.assignments {
-		got = append(got, string(a.Kind)+" "+a.Name)
+		got = append(got, a.Kind+" "+a.Name)
 	}
 	want := "[playground playground lab my-lab lesson week-3 lesson 2 drill 7 admin-drill 7]"
 	if fmt.Sprint(got) != want {
@@ -221,7 +228,8 @@ func TestOwnWorkIsAssigned(t *testing.T) {
 		{"../x.zip", string(h.assignments[1].Source), "invalid name"}, {"999", "", "lesson 999 not found"},
 		{"drill:a b", "", "invalid name"}, {ownLab, "", "not found"},
 	} {
-		w := h.send("POST /api/teacher/assignments?name="+url.QueryEscape(c.name), c.body, h.cookie(teacherRole, h.key)...)
+		w := h.send("POST /api/teacher/assignments?name="+url.QueryEscape(c.name), c.body,
+			h.cookie(signin.Teacher, h.key())...)
 		if w.Code == 200 || !strings.Contains(w.Body.String(), c.want) {
 			t.Errorf("%s: got %d %s, want %s", c.name, w.Code, w.Body, c.want)
 		}
@@ -237,35 +245,9 @@ func TestLessonIsAssignedFromATarFile(t *testing.T) {
 	check(t, w.Close())
 	a, err := fromArchive(t.Context(), "week 3.tar", tarred.Bytes())
 	check(t, err)
-	if got := string(a.Kind) + " " + a.Name; got != "lesson week-3" {
+	if got := a.Kind + " " + a.Name; got != "lesson week-3" {
 		t.Errorf("got %s", got)
 	}
 	_, err = zip.NewReader(bytes.NewReader(a.handout), int64(len(a.handout)))
 	check(t, err)
-}
-
-func TestOtherFilesAreLeftAlone(t *testing.T) {
-	dir := t.TempDir()
-	notes := filepath.Join(dir, "notes")
-	database := filepath.Join(dir, "other.db")
-	check(t, os.WriteFile(notes, bytes.Repeat([]byte("notes "), 100), 0o600))
-	other := sqlx.MustOpen("sqlite", database)
-	other.MustExec(`CREATE TABLE t (c)`)
-	check(t, other.Close())
-	for path, want := range map[string]string{notes: "not a database", database: "not a class"} {
-		before, _ := os.ReadFile(path)
-		_, err := openStore(path)
-		if after, _ := os.ReadFile(path); !strings.Contains(fmt.Sprint(err), want) || !bytes.Equal(before, after) {
-			t.Errorf("%s: got %v, want %s and no change", path, err, want)
-		}
-	}
-	path := filepath.Join(dir, "class.db")
-	for range 2 { // a new class, and then an existing one
-		db, err := openStore(path)
-		check(t, err)
-		if _, err := openStore(path); !strings.Contains(fmt.Sprint(err), "another program is using it") {
-			t.Errorf("a second hub got %v", err)
-		}
-		check(t, db.Close())
-	}
 }

@@ -2,7 +2,6 @@ package hub
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,6 +11,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"kuberow/walkthrough/classroom/hub/engine"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -37,7 +37,7 @@ func operation() (context.Context, context.CancelFunc) {
 func (h *hub) ensure(s *student) (*run, error) {
 	s.life.Lock()
 	defer s.life.Unlock()
-	if from := s.Assignment; h.phaseFor(s, from) != opened || h.isNewcomer(s) {
+	if from := s.Assignment; h.phaseFor(s, from) != classdb.Opened || h.isNewcomer(s) {
 		if err := h.switchTo(s, h.firstAssignment(s)); err != nil {
 			return nil, err
 		}
@@ -56,8 +56,7 @@ func (h *hub) ensure(s *student) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = h.db.Exec(`UPDATE student SET container = ?, active_at = unixepoch() WHERE id = ?`, c.Name, s.ID)
-	if err != nil {
+	if err := h.db.Work.SetContainer(s.ID, c.Name); err != nil {
 		h.dispose(c)
 		return nil, err
 	}
@@ -117,12 +116,11 @@ func (h *hub) dispose(c *engine.Container) {
 
 // begin restores the student's work in a new container, and starts the assignment.
 func (h *hub) begin(ctx context.Context, s *student, a *assignment, c *engine.Container) error {
-	var home []byte
-	err := h.db.Get(&home, `SELECT home FROM work WHERE student = ? AND assignment = ?`, s.ID, a.ID)
-	if err == nil {
+	home, saved, err := h.db.Work.Home(s.pair(a.ID))
+	if saved {
 		_, err = c.Call(ctx, http.MethodPut, "/home", home, 0)
 	}
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if err != nil {
 		return fmt.Errorf("restore the work: %w", err)
 	}
 	work, err := h.contentOf(a).workFor(s.WorkName)
@@ -134,7 +132,7 @@ func (h *hub) begin(ctx context.Context, s *student, a *assignment, c *engine.Co
 
 func (h *hub) adopt(s *student, c *engine.Container) *run {
 	r := &run{Container: c, assignment: s.Assignment, ending: interrupted}
-	r.open = func() bool { return h.phaseFor(s, r.assignment) == opened }
+	r.open = func() bool { return h.phaseFor(s, r.assignment) == classdb.Opened }
 	h.update(s, func() {
 		s.Container = c.Name
 		s.run = r
@@ -219,7 +217,7 @@ func (h *hub) stop(s *student, why ending) error {
 	defer cancel()
 	snapshot := h.takeSnapshot(ctx, r, snapshotRoute, why)
 	// The snapshot is kept even if the save fails: oversized files must not cost the grade.
-	if err := errors.Join(h.save(ctx, s, r), h.setSnapshot(s, r.assignment, snapshot)); err != nil {
+	if err := errors.Join(h.save(ctx, s, r), h.db.Work.SetSnapshot(s.pair(r.assignment), snapshot)); err != nil {
 		return err
 	}
 	if len(snapshot) > 0 {
@@ -234,7 +232,7 @@ func (h *hub) discard(s *student, why ending) error {
 	if name == "" {
 		return nil
 	}
-	_, err := h.db.Exec(`UPDATE student SET container = '' WHERE id = ?`, s.ID)
+	err := h.db.Work.ForgetContainer(s.ID)
 	h.update(s, func() {
 		if s.run != nil {
 			s.run.ending = why
@@ -251,7 +249,7 @@ func (h *hub) discard(s *student, why ending) error {
 
 // setAssignment needs s.life, and no container.
 func (h *hub) setAssignment(s *student, id int64) error {
-	_, err := h.db.Exec(`UPDATE student SET assignment = ?, progress = '{}' WHERE id = ?`, id, s.ID)
+	err := h.db.Work.SetCurrent(s.pair(id))
 	if err == nil {
 		h.update(s, func() {
 			s.Assignment = id
@@ -277,7 +275,7 @@ func (h *hub) switchTo(s *student, id int64) error {
 // tend collects a student's work, and saves and stops their container, when that is due.
 func (h *hub) tend(s *student) {
 	var tried time.Time
-	var phases []phase
+	var phases []classdb.Phase
 	for tick, removed := time.Tick(time.Second), false; !removed; {
 		phases = h.announcePhases(s, phases)
 		h.collectDue(s)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -81,21 +82,21 @@ func sortRows(rows []row) {
 
 // overview is what the teacher's page shows.
 type overview struct {
-	URL         string        `json:"url"`
-	Code        string        `json:"code"`
-	Enrolling   bool          `json:"enrolling"`
-	Now         int64         `json:"now"`
-	Counts      counting      `json:"counts"`
-	You         *staff        `json:"you"`
-	Assistants  []staff       `json:"assistants"`
-	Assignments []*assignment `json:"assignments"`
-	Roster      []member      `json:"roster"`
-	Students    []row         `json:"students"`
-	Scores      []grade       `json:"scores"`      // with a submission or a teacher's score
-	Unsubmitted []grade       `json:"unsubmitted"` // the others that were started, extended or excused
-	Corrections []correction  `json:"corrections"`
-	Outage      string        `json:"outage"`
-	Strangers   []string      `json:"strangers"`
+	URL         string               `json:"url"`
+	Code        string               `json:"code"`
+	Enrolling   bool                 `json:"enrolling"`
+	Now         int64                `json:"now"`
+	Counts      classdb.Counting     `json:"counts"`
+	You         *classdb.Staff       `json:"you"`
+	Assistants  []classdb.Staff      `json:"assistants"`
+	Assignments []*assignment        `json:"assignments"`
+	Roster      []classdb.Member     `json:"roster"`
+	Students    []row                `json:"students"`
+	Scores      []classdb.Grade      `json:"scores"`      // with a submission or a teacher's score
+	Unsubmitted []classdb.Grade      `json:"unsubmitted"` // the others that were started, extended or excused
+	Corrections []classdb.Correction `json:"corrections"`
+	Outage      string               `json:"outage"`
+	Strangers   []string             `json:"strangers"`
 
 	Groups []group           `json:"groups"`
 	Worth  map[int64]float64 `json:"worth"` // by assignment; see fullMarks
@@ -103,13 +104,12 @@ type overview struct {
 
 func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
 	o := overview{
-		URL: h.URL.String(), Now: h.now(), Counts: h.counts, You: h.staffOf(r),
-		Students: []row{}, Scores: []grade{}, Unsubmitted: []grade{},
+		URL: h.URL.String(), Now: h.now(), Counts: h.counts, You: h.gate.StaffOf(r),
+		Code: h.gate.Code(), Assistants: h.gate.Staff()[1:],
+		Students: []row{}, Scores: []classdb.Grade{}, Unsubmitted: []classdb.Grade{},
 	}
 	h.locked(func() {
-		o.Code = h.code
 		o.Enrolling = h.enrolling
-		o.Assistants = h.assistants
 		o.Outage = h.outage
 		for _, s := range h.students {
 			o.Students = append(o.Students, s.row(time.Now().Unix()))
@@ -133,16 +133,16 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 		o.Worth[id] = h.assignment(id).fullMarks(own)
 	}
 	for _, g := range grades {
-		if g.hasEntry() {
+		if g.HasEntry() {
 			o.Scores = append(o.Scores, g)
 		} else if g.Started || g.Extended || g.Excused {
 			o.Unsubmitted = append(o.Unsubmitted, g)
 		}
 	}
-	if o.Corrections, err = h.lastCorrections(); err != nil {
+	if o.Corrections, err = h.db.Assignments.LastCorrections(); err != nil {
 		return nil, err
 	}
-	o.Roster, err = h.members()
-	o.Strangers = h.unknownLogins(o.Roster, h.userOf(r))
+	o.Roster, err = h.db.People.Members()
+	o.Strangers = h.gate.Strangers.Unknown(o.Roster, h.gate.Proxy.User(r))
 	return o, err
 }

@@ -6,15 +6,13 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/jmoiron/sqlx"
-
-	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // The practice of a closed lesson is a hidden assignment, which runs the lesson and has no grader. Work and hints are
 // stored by assignment, so practicing cannot change the graded attempt, even if an extension reopens that later.
 
-const lessonKind exercise.Kind = "lesson"
+const lessonKind = "lesson"
 
 func (h *hub) isGraded(assignment int64) bool { return h.assignment(assignment).grader != nil }
 
@@ -27,14 +25,15 @@ func (h *hub) contentOf(a *assignment) *assignment {
 }
 
 func (h *hub) hasRunningExam(s *student) bool {
-	return slices.ContainsFunc(h.graded(), func(a *assignment) bool { return a.Exam && h.phaseFor(s, a.ID) == opened })
+	isRunning := func(a *assignment) bool { return a.Exam && h.phaseFor(s, a.ID) == classdb.Opened }
+	return slices.ContainsFunc(h.graded(), isRunning)
 }
 
 func (h *hub) checkPractice(s *student, lesson *assignment) error {
 	switch {
 	case lesson == nil || lesson.Deleted:
 		return errNotFound
-	case lesson.Kind != lessonKind || h.now() < lesson.OpensAt || h.phaseFor(s, lesson.ID) != closed:
+	case lesson.Kind != lessonKind || h.now() < lesson.OpensAt || h.phaseFor(s, lesson.ID) != classdb.Closed:
 		return errors.New("only a lesson that has closed can be practiced")
 	case h.hasRunningExam(s):
 		return errors.New("closed lessons are unavailable during an exam")
@@ -70,16 +69,7 @@ func (h *hub) practiceOf(lesson int64) (*assignment, error) {
 	if existing := h.replacedBy(&a); existing != nil {
 		return existing, nil
 	}
-	err := transact(h.db, func(tx *sqlx.Tx) error {
-		err := tx.Get(&a.ID, `INSERT INTO assignment (kind, name) VALUES (?, ?) RETURNING id`, a.Kind, a.Name)
-		if err != nil {
-			return err
-		}
-		_, err = tx.Exec(`INSERT INTO lesson_practice VALUES (?1, ?2);
-			INSERT INTO deleted_assignment VALUES (?1)`, a.ID, lesson)
-		return err
-	})
-	if err != nil {
+	if err := h.db.Assignments.AddPractice(&a.Assignment); err != nil {
 		return nil, err
 	}
 	h.publish(&a)

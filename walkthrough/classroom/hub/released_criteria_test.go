@@ -25,7 +25,7 @@ func TestReleasedClassWithCriteriaOpensWhole(t *testing.T) {
 		expect(t, c.as(c.student(1), "GET /api/replies", ""), 200, "Read task.md.")
 
 		var home []byte
-		check(t, c.db.Get(&home, `SELECT home FROM work WHERE student = 1 AND assignment = 2`))
+		check(t, c.db.SQLForTests().Get(&home, `SELECT home FROM work WHERE student = 1 AND assignment = 2`))
 		if notes := untar(t, gunzip(t, home))["web-ada/notes"]; string(notes) != "stored note\n" {
 			t.Errorf("Ada's notes are %q", notes)
 		}

@@ -74,7 +74,7 @@ func TestReleasedBackupOpens(t *testing.T) {
 		c.logged("this is a backup")
 		c.exports("assignments/2/grades.csv", "Ada", map[string]string{"points": "7", "score changed by": "correction"})
 		c.exports("assignments/3/grades.csv", "Ada", map[string]string{"points": "4", "due at": "2030-03-01T11:30:00Z"})
-		expect(t, c.asStaff(c.assistants[0].Key, "GET class", ""), 200, "Tess")
+		expect(t, c.asStaff(c.gate.Staff()[1].Key, "GET class", ""), 200, "Tess")
 	})
 }
 
@@ -91,8 +91,8 @@ func TestReleasedScheduleKeepsItsDeadlines(t *testing.T) {
 		check(t, c.assignWaiting())
 		c.logged("the class keeps those that it has")
 		c.exports("grades.csv", "Ada", map[string]string{"points": "1", "due at": "2030-09-08T23:59:00-05:00"})
-		if a := c.assignment(3); a.formatTime(a.DueAt) != "2030-09-22T23:59:00-05:00" {
-			t.Errorf("lesson 2 is due at %s", a.formatTime(a.DueAt))
+		if a := c.assignment(3); a.FormatTime(a.DueAt) != "2030-09-22T23:59:00-05:00" {
+			t.Errorf("lesson 2 is due at %s", a.FormatTime(a.DueAt))
 		}
 	})
 }

@@ -25,11 +25,11 @@ func TestReleasedScheduleOpens(t *testing.T) {
 			"Grace,quiz,,,,,,not started,,,2030-03-20T04:00:00-05:00,",
 			"Ada,rollout,,,,,,not started,,,2030-03-24T23:59:00-05:00,",
 		} {
-			expect(t, c.asStaff(c.key, "GET grades.csv", ""), 200, row)
+			expect(t, c.asStaff(c.key(), "GET grades.csv", ""), 200, row)
 		}
-		expect(t, c.asStaff(c.key, "GET schedule", ""), 200, "Holidays")
+		expect(t, c.asStaff(c.key(), "GET schedule", ""), 200, "Holidays")
 		var home []byte
-		check(t, c.db.Get(&home, `SELECT home FROM work WHERE student = 1 AND assignment = 2`))
+		check(t, c.db.SQLForTests().Get(&home, `SELECT home FROM work WHERE student = 1 AND assignment = 2`))
 		if !bytes.Contains(gunzip(t, home), []byte("stored note\n")) {
 			t.Error("Ada's work lacks her note")
 		}

@@ -12,6 +12,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 )
 
 func gunzip(t *testing.T, packed []byte) []byte {
@@ -48,22 +50,22 @@ func TestReleasedClassOpens(t *testing.T) {
 	}
 
 	// The code and the links that were handed out still work.
-	teacher := h.cookie(teacherRole, "JNXJWKAR7MEZ4O6UELF3L4AGO5")
+	teacher := h.cookie(signin.Teacher, "JNXJWKAR7MEZ4O6UELF3L4AGO5")
 	expect(t, h.joinAs("Edsger", "YKXF-KEZK"), 403, "enrollment is closed")
-	expect(t, h.send("GET /api/me", "", h.cookie(studentRole, "Z34O24DBRU56AXKVD4A5LKDXPZ")...), 200, `"Ada"`)
+	expect(t, h.send("GET /api/me", "", h.cookie(signin.Student, "Z34O24DBRU56AXKVD4A5LKDXPZ")...), 200, `"Ada"`)
 	expect(t, h.send("GET /api/teacher/class", "", teacher...), 200, "What is a ReplicaSet?")
 
 	expect(t, h.send("GET /api/teacher/assignments/2/grades.csv", "", teacher...), 200, "\nAda,20,")
-	submissions, err := h.submissions(`student = 1`)
+	submissions, err := h.db.Submissions.Of(h.student(1).pair(2))
 	check(t, err)
 	if len(submissions) != 1 {
 		t.Fatalf("Ada has the submissions %v", submissions)
 	}
-	_, submitted, err := h.file(submissions[0])
+	_, submitted, err := h.db.Submissions.File(submissions[0])
 	check(t, err)
 
 	var home []byte
-	check(t, h.db.Get(&home, `SELECT home FROM work WHERE student = 1 AND assignment = 2`))
+	check(t, h.db.SQLForTests().Get(&home, `SELECT home FROM work WHERE student = 1 AND assignment = 2`))
 	files := untar(t, gunzip(t, home))
 	if len(submitted) == 0 || !bytes.Equal(submitted, files["rollout-ada/ada.handin"]) {
 		t.Error("the stored submission is not the file that Ada submitted")

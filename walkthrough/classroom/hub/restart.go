@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -27,7 +28,7 @@ func (h *hub) seize(s *student) (release func()) {
 // restart replaces a container that may no longer respond. With erase, it also deletes the work.
 func (h *hub) restart(s *student, erase bool) error {
 	defer h.seize(s)()
-	open := h.phaseFor(s, s.Assignment) == opened
+	open := h.phaseFor(s, s.Assignment) == classdb.Opened
 	switch {
 	case erase && !open:
 		return errClosed
@@ -50,9 +51,9 @@ func (h *hub) startOver(s *student) error {
 	if err := h.recordAids(s.ID, s.Assignment, workspace.Aid{ID: rand.Text(), Kind: workspace.Restart}); err != nil {
 		return err
 	}
-	if err := errors.Join(h.discard(s, interrupted), h.setSnapshot(s, s.Assignment, nil)); err != nil {
+	if err := errors.Join(h.discard(s, interrupted), h.db.Work.SetSnapshot(s.pair(s.Assignment), nil)); err != nil {
 		return err
 	}
-	_, err := h.db.Exec(`DELETE FROM work WHERE student = ? AND assignment = ?`, s.ID, s.Assignment)
+	err := h.db.Work.Delete(s.pair(s.Assignment))
 	return errors.Join(err, h.setAssignment(s, s.Assignment))
 }

@@ -1,33 +1,19 @@
 package hub
 
 import (
-	"crypto/rand"
-	"database/sql"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
-	"github.com/jmoiron/sqlx"
 	"golang.org/x/text/unicode/norm"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/submission"
 )
-
-// member is a student on the roster. No two share an account, and no two who are in the class share a name.
-type member struct {
-	lms.Person
-	ID      int64 `json:"id"` // 0 until it is stored
-	Removed bool  `json:"removed"`
-}
-
-func (h *hub) members() ([]member, error) {
-	all := []member{}
-	err := h.db.Select(&all, `SELECT id, name, email, login, number, removed_at <> 0 AS removed FROM student ORDER BY id`)
-	return all, err
-}
 
 // tidy normalizes and validates what was entered about a person.
 func tidy(p lms.Person) (lms.Person, error) {
@@ -38,24 +24,6 @@ func tidy(p lms.Person) (lms.Person, error) {
 		}
 	}
 	return p, submission.CheckStudent(p.Name)
-}
-
-func (m member) hasName(name string) bool { return !m.Removed && strings.EqualFold(m.Name, name) }
-
-func (m member) checkDistinct(others []member) error {
-	for _, other := range others {
-		account := m.SharedAccount(other.Person)
-		switch {
-		case m.ID != 0 && other.ID == m.ID:
-		case account != "" && other.Removed:
-			return fmt.Errorf("%q belongs to %s, who was removed from the class", account, other.Name)
-		case account != "":
-			return fmt.Errorf("%q already belongs to %s", account, other.Name)
-		case other.hasName(m.Name):
-			return fmt.Errorf("another student is named %q; rename one of them", other.Name)
-		}
-	}
-	return nil
 }
 
 func (h *hub) checkRoom(more int) error {
@@ -78,7 +46,7 @@ func (h *hub) enroll(name, login string) (*student, error) {
 	named := func(s *student) bool { // a roster may spell the name differently, as in "Lovelace, Ada"
 		return strings.EqualFold(s.Name, p.Name) || s.person().Account() != "" && s.person().IsCalled(p.Name)
 	}
-	listed := func(s *student) bool { return named(s) || s.resembles(login) }
+	listed := func(s *student) bool { return named(s) || signin.Resembles(s.person(), login) }
 	switch {
 	case login != "" && h.find(listed) != nil: // a personal link would not work for this user
 		return nil, fmt.Errorf("the roster has a student with this name or a similar login; "+
@@ -91,20 +59,20 @@ func (h *hub) enroll(name, login string) (*student, error) {
 	case h.checkRoom(1) != nil:
 		return nil, problem{http.StatusForbidden, "the class is full"}
 	}
-	if err := h.putMember(member{Person: p}); err != nil {
+	if err := h.putMember(classdb.Member{Person: p}); err != nil {
 		return nil, err
 	}
 	return h.find(named), nil
 }
 
 // putMember adds, changes or restores one student. It needs h.roster.
-func (h *hub) putMember(m member) (err error) {
+func (h *hub) putMember(m classdb.Member) (err error) {
 	if m.Person, err = tidy(m.Person); err != nil {
 		return err
 	}
-	all, err := h.members()
+	all, err := h.db.People.Members()
 	if err == nil {
-		err = m.checkDistinct(all)
+		err = m.CheckDistinct(all)
 	}
 	if err == nil && h.student(m.ID) == nil {
 		err = h.checkRoom(1)
@@ -112,28 +80,15 @@ func (h *hub) putMember(m member) (err error) {
 	if err != nil {
 		return err
 	}
-	return h.storeMembers([]member{m})
+	return h.storeMembers([]classdb.Member{m})
 }
 
 // storeMembers stores all of the valid members or none, and admits those who are not in the class. It needs h.roster.
-func (h *hub) storeMembers(changed []member) error {
+func (h *hub) storeMembers(changed []classdb.Member) error {
 	if h.ctx.Err() != nil {
 		return errShuttingDown
 	}
-	first := h.firstAssignment(&student{})
-	rows := make([]student, len(changed))
-	err := transact(h.db, func(tx *sqlx.Tx) error {
-		for i, m := range changed {
-			err := tx.Get(&rows[i], `INSERT INTO student (id, name, work_name, email, login, number, key, assignment,
-				active_at) VALUES (nullif(?1, 0), ?2, ?2, ?3, ?4, ?5, ?6, ?7, 0)
-				ON CONFLICT (id) DO UPDATE SET name = ?2, email = ?3, login = ?4, number = ?5, removed_at = 0
-				RETURNING *`, m.ID, m.Name, m.Email, m.Login, m.Number, rand.Text(), first)
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	rows, err := h.db.People.PutMembers(changed, h.firstAssignment(&student{}))
 	if err != nil {
 		return err
 	}
@@ -142,7 +97,7 @@ func (h *hub) storeMembers(changed []member) error {
 			h.update(s, func() { s.setPerson(m.Person) })
 			continue
 		}
-		s := &rows[i]
+		s := &student{Student: rows[i]}
 		s.init()
 		if err := h.loadRecords(s); err != nil {
 			return err
@@ -157,7 +112,7 @@ func (h *hub) storeMembers(changed []member) error {
 func (h *hub) remove(s *student) error {
 	h.roster.Lock() // to the end, so that a restored student does not meet the old container
 	defer h.roster.Unlock()
-	if _, err := h.db.Exec(`UPDATE student SET removed_at = ? WHERE id = ?`, h.now(), s.ID); err != nil {
+	if err := h.db.People.Remove(s.ID); err != nil {
 		return err
 	}
 	h.update(s, func() {
@@ -171,15 +126,15 @@ func (h *hub) remove(s *student) error {
 func (h *hub) restore(id int64) error {
 	h.roster.Lock()
 	defer h.roster.Unlock()
-	var m member
-	err := h.db.Get(&m, `SELECT id, name, email, login, number FROM student WHERE id = ? AND removed_at <> 0`, id)
-	if errors.Is(err, sql.ErrNoRows) {
-		return errNotFound
-	}
+	all, err := h.db.People.Members()
 	if err != nil {
 		return err
 	}
-	return h.putMember(m)
+	i := slices.IndexFunc(all, func(m classdb.Member) bool { return m.ID == id && m.Removed })
+	if i < 0 {
+		return errNotFound
+	}
+	return h.putMember(all[i])
 }
 
 // purge deletes a removed student with their work and record.
@@ -189,6 +144,5 @@ func (h *hub) purge(id int64) error {
 	if h.student(id) != nil {
 		return errors.New("remove the student first")
 	}
-	_, err := h.db.Exec(`DELETE FROM student WHERE id = ?`, id)
-	return err
+	return h.db.People.Delete(id)
 }

@@ -8,24 +8,25 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/submission"
 )
 
 // rosterPlan is what importing a roster does. It never removes or renames anyone.
 type rosterPlan struct {
-	Added     []member `json:"added"`
-	Updated   []member `json:"updated"` // they get the file's accounts
-	Unchanged []member `json:"unchanged"`
-	Removed   []member `json:"removed"`  // they are in the file, and stay removed
-	Unlisted  []member `json:"unlisted"` // they are not in the file, and stay in the class
+	Added     []classdb.Member `json:"added"`
+	Updated   []classdb.Member `json:"updated"` // they get the file's accounts
+	Unchanged []classdb.Member `json:"unchanged"`
+	Removed   []classdb.Member `json:"removed"`  // they are in the file, and stay removed
+	Unlisted  []classdb.Member `json:"unlisted"` // they are not in the file, and stay in the class
 
 	OtherNames []otherName `json:"otherNames"` // they are in one of the lists above too
 }
 
 // otherName is a student whom the file names differently.
 type otherName struct {
-	member
+	classdb.Member
 	InFile string `json:"inFile"`
 }
 
@@ -43,7 +44,7 @@ func (h *hub) importRoster(roster *lms.Roster, preview bool) (*rosterPlan, error
 	}
 	h.roster.Lock()
 	defer h.roster.Unlock()
-	existing, err := h.members()
+	existing, err := h.db.People.Members()
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +59,7 @@ func (h *hub) importRoster(roster *lms.Roster, preview bool) (*rosterPlan, error
 }
 
 // planImport also recognizes each person by the name under which an earlier release would have imported them.
-func planImport(people []lms.Person, formerNames []string, existing []member) (*rosterPlan, error) {
+func planImport(people []lms.Person, formerNames []string, existing []classdb.Member) (*rosterPlan, error) {
 	plan := new(rosterPlan)
 	listed := map[int64]lms.Person{} // by the ID of the member
 	for i, p := range people {
@@ -69,9 +70,9 @@ func planImport(people []lms.Person, formerNames []string, existing []member) (*
 			matches = matchesOf(former, existing)
 		}
 		if len(matches) == 0 {
-			m := member{Person: p}
+			m := classdb.Member{Person: p}
 			m.Name = distinctName(p, people, existing)
-			err := cmp.Or(submission.CheckStudent(m.Name), m.checkDistinct(existing), m.checkDistinct(plan.Added))
+			err := cmp.Or(submission.CheckStudent(m.Name), m.CheckDistinct(existing), m.CheckDistinct(plan.Added))
 			if err != nil {
 				return nil, err
 			}
@@ -88,8 +89,8 @@ func planImport(people []lms.Person, formerNames []string, existing []member) (*
 				m.Name, describe(other), describe(p))
 		}
 		// A number alone may be a row number, or come from another system.
-		sameName := p.IsCalled(m.Name) || p.IsCalled(m.plainName()) || describe(p) == m.Name || p.Name == p.Number
-		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName && !former.IsCalled(m.plainName()) {
+		sameName := p.IsCalled(m.Name) || p.IsCalled(plainName(m)) || describe(p) == m.Name || p.Name == p.Number
+		if !m.SignsInAs(p.Email) && !m.SignsInAs(p.Login) && !sameName && !former.IsCalled(plainName(m)) {
 			return nil, fmt.Errorf("the file's %s has the ID of the student %s, but another name; correct one of them",
 				describe(p), describe(m.Person))
 		}
@@ -108,7 +109,7 @@ func planImport(people []lms.Person, formerNames []string, existing []member) (*
 	return plan, nil
 }
 
-func (plan *rosterPlan) merge(m member, p lms.Person) {
+func (plan *rosterPlan) merge(m classdb.Member, p lms.Person) {
 	merged := m
 	merged.Email = cmp.Or(p.Email, m.Email)
 	if hasAddedDomain := strings.HasPrefix(m.Login, p.Login+"@"); !hasAddedDomain { // as a proxy needs
@@ -129,15 +130,15 @@ func (plan *rosterPlan) merge(m member, p lms.Person) {
 func differ(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
 
 // matchesOf finds a person by an account, or else by name among those whose accounts do not contradict it.
-func matchesOf(p lms.Person, existing []member) []member {
-	var byAccount, byName, removed []member
+func matchesOf(p lms.Person, existing []classdb.Member) []classdb.Member {
+	var byAccount, byName, removed []classdb.Member
 	for _, m := range existing {
 		switch {
 		case p.SharedAccount(m.Person) != "":
 			byAccount = append(byAccount, m)
 		case differ(p.Email, m.Email), differ(p.Login, m.Login), differ(p.Number, m.Number), !p.IsCalled(m.Name):
 		case m.Removed:
-			removed = []member{m}
+			removed = []classdb.Member{m}
 		default:
 			byName = append(byName, m)
 		}
@@ -152,9 +153,9 @@ func matchesOf(p lms.Person, existing []member) []member {
 }
 
 // distinctName adds an account to a name that someone else has too.
-func distinctName(p lms.Person, people []lms.Person, existing []member) string {
+func distinctName(p lms.Person, people []lms.Person, existing []classdb.Member) string {
 	inFile := func(other lms.Person) bool { return other != p && strings.EqualFold(other.Name, p.Name) }
-	inClass := func(m member) bool { return m.hasName(p.Name) }
+	inClass := func(m classdb.Member) bool { return m.HasName(p.Name) }
 	if slices.ContainsFunc(people, inFile) || slices.ContainsFunc(existing, inClass) {
 		return describe(p)
 	}
@@ -162,7 +163,7 @@ func distinctName(p lms.Person, people []lms.Person, existing []member) string {
 }
 
 // plainName undoes distinctName.
-func (m member) plainName() string {
+func plainName(m classdb.Member) string {
 	name, _, _ := strings.Cut(m.Name, " (")
 	return name
 }

@@ -25,8 +25,8 @@ func TestRosterImport(t *testing.T) {
 	c.must("POST roster", file)
 	c.exports("grades.csv", "Ada", map[string]string{"email": "ada@example.org", "points": "20"})
 	c.exports("grades.csv", "Bo Li (b2@example.org)", map[string]string{"status": "not started", "points": ""})
-	expect(t, c.joinAs("b1@example.org", c.code), 400, "already joined")
-	expect(t, c.joinAs("B2", c.code), 400, "on the roster")
+	expect(t, c.joinAs("b1@example.org", c.code()), 400, "already joined")
+	expect(t, c.joinAs("B2", c.code()), 400, "on the roster")
 	c.must("POST roster", "ID,Name\n1,Grace\n")
 	c.rejects("POST roster", "ID,Name\n1,Edsger\n", "has the ID of the student Grace")
 
@@ -43,7 +43,7 @@ func TestRenamingAndRemovingKeepTheScore(t *testing.T) {
 	c := newCourse(t)
 	c.rejects("POST students/1/edit", `{"name": "grace"}`, "another student is named")
 	c.must("POST students/1/edit", `{"name": "Ada King"}`)
-	c.db.MustExec(`UPDATE submission SET result = NULL`)
+	c.db.SQLForTests().MustExec(`UPDATE submission SET result = NULL`)
 	check(t, c.gradePending())
 
 	c.rejects("POST students/1/delete", "", "remove the student first")
@@ -58,7 +58,7 @@ func TestRenamingAndRemovingKeepTheScore(t *testing.T) {
 
 	c.must("POST students/1/remove", "")
 	c.must("POST students/1/delete", "")
-	expect(t, c.asStaff(c.key, "POST students/1/restore", ""), 404, "")
+	expect(t, c.asStaff(c.key(), "POST students/1/restore", ""), 404, "")
 }
 
 func TestNamesakesAreMatchedByID(t *testing.T) {
@@ -73,7 +73,7 @@ func TestImportKeepsTheDomainOfALogin(t *testing.T) {
 	c := newCourse(t)
 	c.must("POST roster", "ID,Name,Login\n7,Cy,cy@example.edu\n")
 	c.must("POST roster", "ID,Name,Login\n7,Cy,cy\n")
-	expect(t, c.asStaff(c.key, "GET class", ""), 200, `"login":"cy@example.edu"`)
+	expect(t, c.asStaff(c.key(), "GET class", ""), 200, `"login":"cy@example.edu"`)
 }
 
 func TestRosterKeepsSurnames(t *testing.T) {
@@ -88,7 +88,7 @@ func TestStudentImportedWithoutASurnameIsRecognized(t *testing.T) {
 		c := newCourse(t)
 		c.must("POST roster?lastName=0", file)
 		before := c.must("GET links.csv", "")
-		expect(t, c.asStaff(c.key, "POST roster", file), 200, `"inFile":"Bo King"`)
+		expect(t, c.asStaff(c.key(), "POST roster", file), 200, `"inFile":"Bo King"`)
 		if after := c.must("GET links.csv", ""); after != before {
 			t.Errorf("importing %q again changed the roster:\n%s", file, after)
 		}
@@ -99,7 +99,7 @@ func TestFullNameIsNotTakenForAFirstName(t *testing.T) {
 	for _, file := range []string{"Name\nBo King\n", "First name,Last name\nBo,King\n"} {
 		c := newCourse(t)
 		c.must("POST roster", "Name\nBo\n")
-		expect(t, c.asStaff(c.key, "POST roster", file), 200, `"updated":null,"unchanged":null`)
+		expect(t, c.asStaff(c.key(), "POST roster", file), 200, `"updated":null,"unchanged":null`)
 	}
 }
 
@@ -107,7 +107,7 @@ func TestTeacherChoosesTheRostersColumns(t *testing.T) {
 	c := newCourse(t)
 	const file = "Name,Who are you?,Account\nA1,Bo Li,bl\nA1,Cy Young,cy\n"
 	c.rejects("POST roster", file, "both named")
-	expect(t, c.asStaff(c.key, "POST roster/columns", file), 200,
+	expect(t, c.asStaff(c.key(), "POST roster/columns", file), 200,
 		`{"headerRow":1,"headings":["Name","Who are you?","Account"],"sources":{"name":[1]},`)
 	c.rejects("POST roster?name=4", file, "no column 4")
 	c.rejects("POST roster?login=Account", file, "login must be the number of a column")

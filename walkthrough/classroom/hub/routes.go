@@ -3,15 +3,9 @@ package hub
 import (
 	"encoding/json"
 	"errors"
-	"net"
 	"net/http"
-	"net/netip"
-	"strings"
-	"sync"
-	"time"
 
-	"golang.org/x/time/rate"
-
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/web"
 	"kuberow/walkthrough/manual"
 )
@@ -91,59 +85,15 @@ func (h *hub) join(w http.ResponseWriter, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	simplify := strings.NewReplacer("-", "", " ", "").Replace
-	var code string
-	h.locked(func() { code = h.code })
-	correct := equalSecrets(simplify(strings.ToUpper(form.Code)), simplify(code))
-	if !h.guesses.admit(h.clientOf(r), correct) {
-		return nil, problem{http.StatusTooManyRequests, "too many wrong codes from your network; try again in a minute"}
+	switch err := h.gate.CheckCode(r, form.Code); {
+	case errors.Is(err, signin.ErrTooManyCodes):
+		return nil, problem{http.StatusTooManyRequests, err.Error()}
+	case err != nil:
+		return nil, problem{http.StatusForbidden, err.Error()}
 	}
-	if !correct {
-		return nil, problem{http.StatusForbidden, "that is not the class code"}
-	}
-	s, err := h.enroll(form.Name, h.userOf(r))
+	s, err := h.enroll(form.Name, h.gate.Proxy.User(r))
 	if err == nil {
-		h.setKey(w, r, studentRole, h.currentKey(s), false)
+		h.gate.SetKey(w, r, signin.Student, h.currentKey(s), false)
 	}
 	return nil, err
-}
-
-// clientOf returns the address that a request came from, or the network for IPv6, where one host has many.
-func (h *hub) clientOf(r *http.Request) netip.Prefix {
-	host, _, _ := net.SplitHostPort(r.RemoteAddr)
-	address, _ := netip.ParseAddr(host)
-	hops := strings.Join(r.Header.Values("X-Forwarded-For"), ",")
-	if h.Proxied && address.IsLoopback() || h.fromTrustedProxy(r) {
-		// The proxy adds the last entry. A client can write the others.
-		address, _ = netip.ParseAddr(strings.TrimSpace(hops[strings.LastIndex(hops, ",")+1:]))
-	}
-	address = address.Unmap()
-	network, _ := address.Prefix(min(64, address.BitLen()))
-	return network
-}
-
-// guessLimiter counts wrong class codes. Correct ones are free, because a whole classroom may share one address.
-type guessLimiter struct {
-	mu      sync.Mutex
-	clients map[netip.Prefix]*rate.Limiter
-}
-
-func newGuessLimiter() *guessLimiter { return &guessLimiter{clients: map[netip.Prefix]*rate.Limiter{}} }
-
-// admit rejects even a correct code after too many wrong ones. Otherwise the limit would not slow guessing.
-func (g *guessLimiter) admit(client netip.Prefix, correct bool) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	limiter := g.clients[client]
-	if correct {
-		return limiter == nil || limiter.Tokens() >= 1
-	}
-	if limiter == nil {
-		if len(g.clients) >= 10_000 {
-			clear(g.clients)
-		}
-		limiter = rate.NewLimiter(rate.Every(2*time.Second), 30)
-		g.clients[client] = limiter
-	}
-	return limiter.Allow()
 }

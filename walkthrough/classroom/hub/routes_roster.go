@@ -1,12 +1,13 @@
 package hub
 
 import (
-	"crypto/rand"
 	"fmt"
 	"io"
 	"net/http"
 	"strconv"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/internal/lms"
 )
 
@@ -48,31 +49,27 @@ func (h *hub) addAssistantRoutes(teacher staffRoutes) {
 		if err != nil {
 			return nil, err
 		}
-		h.roster.Lock()
-		defer h.roster.Unlock()
-		return h.addAssistant(p)
+		if p, err = tidy(p); err != nil {
+			return nil, err
+		}
+		key, err := h.gate.AddAssistant(p)
+		return h.gate.StaffLink(key), err
 	})
-	forAssistant := func(method, name string, serve func(*staff) (any, error)) {
+	forAssistant := func(method, name string, serve func(*classdb.Staff) (any, error)) {
 		teacher.add(method, "assistants/{id}/"+name, func(_ http.ResponseWriter, r *http.Request) (any, error) {
-			h.roster.Lock()
-			defer h.roster.Unlock()
-			s := h.findStaff(func(s staff) bool { return s.ID == number(r.PathValue("id")) })
-			if s == nil || s.isTeacher() {
+			s := h.gate.FindStaff(func(s classdb.Staff) bool { return s.ID == number(r.PathValue("id")) })
+			if s == nil || s.IsTeacher() {
 				return nil, errNotFound
 			}
 			return serve(s)
 		})
 	}
-	forAssistant("GET", "link", func(s *staff) (any, error) { return h.staffLink(s.Key), nil })
-	forAssistant("POST", "key", func(s *staff) (any, error) {
-		defer h.disconnect(s.Key)
-		key := rand.Text()
-		return h.staffLink(key), h.changeAssistants(`UPDATE assistant SET key = ? WHERE id = ?`, key, s.ID)
+	forAssistant("GET", "link", func(s *classdb.Staff) (any, error) { return h.gate.StaffLink(s.Key), nil })
+	forAssistant("POST", "key", func(s *classdb.Staff) (any, error) {
+		key, err := h.gate.ReplaceKey(s)
+		return h.gate.StaffLink(key), err
 	})
-	forAssistant("POST", "remove", func(s *staff) (any, error) {
-		defer h.disconnect(s.Key)
-		return nil, h.changeAssistants(`DELETE FROM assistant WHERE id = ?`, s.ID)
-	})
+	forAssistant("POST", "remove", func(s *classdb.Staff) (any, error) { return nil, h.gate.RemoveAssistant(s) })
 }
 
 // requestedRoster reads the file in the body. A parameter such as email=3 chooses the column of a field.
@@ -128,7 +125,7 @@ func (h *hub) editMember(r *http.Request, id int64) error {
 	}
 	h.roster.Lock()
 	defer h.roster.Unlock()
-	return h.putMember(member{Person: p, ID: id})
+	return h.putMember(classdb.Member{Person: p, ID: id})
 }
 
 func (h *hub) setEnrollment(_ http.ResponseWriter, r *http.Request) (any, error) {
@@ -138,7 +135,7 @@ func (h *hub) setEnrollment(_ http.ResponseWriter, r *http.Request) (any, error)
 	}
 	h.roster.Lock()
 	defer h.roster.Unlock()
-	if _, err = h.db.Exec(`UPDATE class SET enrolling = ?`, enrolling); err == nil {
+	if err = h.db.Class.SetEnrolling(enrolling); err == nil {
 		h.locked(func() { h.enrolling = enrolling })
 	}
 	return nil, err
@@ -147,36 +144,25 @@ func (h *hub) setEnrollment(_ http.ResponseWriter, r *http.Request) (any, error)
 func (h *hub) replaceStudentKey(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
 	h.roster.Lock()
 	defer h.roster.Unlock()
-	key := rand.Text()
-	if _, err := h.db.Exec(`UPDATE student SET key = ? WHERE id = ?`, key, s.ID); err != nil {
+	key, err := h.db.People.ReplaceKey(s.ID)
+	if err != nil {
 		return nil, err
 	}
-	defer h.disconnect(s.Key)
+	defer h.gate.Streams.Disconnect(s.Key)
 	h.locked(func() { s.setKey(key) })
 	return h.linkOf(s), nil
 }
 
 // replaceTeacherKey keeps only the requesting browser signed in.
 func (h *hub) replaceTeacherKey(w http.ResponseWriter, r *http.Request) (any, error) {
-	h.roster.Lock()
-	defer h.roster.Unlock()
-	key := rand.Text()
-	if _, err := h.db.Exec(`UPDATE class SET teacher_key = ?`, key); err != nil {
+	key, err := h.gate.ReplaceKey(&h.gate.Staff()[0])
+	if err != nil {
 		return nil, err
 	}
-	defer h.disconnect(h.key)
-	h.locked(func() { h.key = key })
-	h.setKey(w, r, teacherRole, key, true)
-	return h.staffLink(key), nil
+	h.gate.SetKey(w, r, signin.Teacher, key, true)
+	return h.gate.StaffLink(key), nil
 }
 
 func (h *hub) replaceCode(http.ResponseWriter, *http.Request) (any, error) {
-	h.roster.Lock()
-	defer h.roster.Unlock()
-	code := newCode()
-	_, err := h.db.Exec(`UPDATE class SET code = ?`, code)
-	if err == nil {
-		h.locked(func() { h.code = code })
-	}
-	return code, err
+	return h.gate.ReplaceCode()
 }

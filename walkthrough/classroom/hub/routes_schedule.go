@@ -10,15 +10,16 @@ import (
 
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/syllabus"
 )
 
 // serveSchedule returns the built-in schedule that the request names, or else the class's.
 func (h *hub) serveSchedule(_ http.ResponseWriter, r *http.Request) (any, error) {
 	if text, found := syllabus.BuiltIn(r.URL.Query().Get("name")); found {
-		return storedSchedule{Text: string(text)}, nil
+		return classdb.Schedule{Text: string(text)}, nil
 	}
-	return h.storedSchedule()
+	return h.db.Assignments.Schedule()
 }
 
 // receiveSchedule previews or loads the schedule in the body. It reads no file of this machine.

@@ -17,8 +17,8 @@ type handlerFor[T any] func(http.ResponseWriter, *http.Request, T) (any, error)
 
 func (routes staffRoutes) add(method, path string, serve handler) {
 	checked := func(w http.ResponseWriter, r *http.Request) (any, error) {
-		who := routes.hub.staffOf(r)
-		if user := routes.hub.userOf(r); who == nil && user != "" {
+		who := routes.hub.gate.StaffOf(r)
+		if user := routes.hub.gate.Proxy.User(r); who == nil && user != "" {
 			// A redirect to the provider can drop the fragment, which holds the key.
 			return nil, problem{errNotStaff.status, "you are signed in as " + user + "; if you are on the staff, now " +
 				errNotStaff.text + ", even if you opened it before signing in"}
@@ -26,10 +26,10 @@ func (routes staffRoutes) add(method, path string, serve handler) {
 		if who == nil {
 			return nil, errNotStaff
 		}
-		if !who.isTeacher() && !routes.assistants {
+		if !who.IsTeacher() && !routes.assistants {
 			return nil, problem{http.StatusForbidden, "only the teacher can do this"}
 		}
-		defer routes.hub.track(r, who.Key)()
+		defer routes.hub.gate.Streams.Track(r, who.Key)()
 		return serve(w, r)
 	}
 	routes.mux.Handle(method+" /api/teacher/"+path, http.MaxBytesHandler(handler(checked), maxTeacherBytes))

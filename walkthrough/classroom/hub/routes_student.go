@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/web"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/inspect/webui"
@@ -21,7 +23,7 @@ const maxResponseBytes = 16 << 20 // of the JSON that is passed on from a contai
 func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, serve handlerFor[*student]) {
 	mux.Handle(pattern, http.MaxBytesHandler(handler(func(w http.ResponseWriter, r *http.Request) (any, error) {
 		s := h.studentOf(r)
-		if user := h.userOf(r); s == nil && user != "" {
+		if user := h.gate.Proxy.User(r); s == nil && user != "" {
 			return nil, h.rejectStranger(user)
 		}
 		done, err := admit(r, s)
@@ -29,7 +31,7 @@ func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, s
 			return nil, err
 		}
 		defer done()
-		defer h.track(r, h.currentKey(s))()
+		defer h.gate.Streams.Track(r, h.currentKey(s))()
 		return serve(w, r, s)
 	}), maxBytes))
 }
@@ -37,14 +39,14 @@ func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, s
 func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 	route := func(pattern string, serve handlerFor[*student]) { h.studentRoute(mux, pattern, maxStudentBytes, serve) }
 	route("GET /api/me", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
-		me := map[string]string{"name": h.nameOf(s), "link": h.linkOf(s), "user": h.userOf(r)}
+		me := map[string]string{"name": h.nameOf(s), "link": h.linkOf(s), "user": h.gate.Proxy.User(r)}
 		h.locked(func() { me["ripple"] = "ripple/" + s.token + "/" })
 		return me, nil
 	})
 	route("POST /api/remember", func(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
 		remember, err := decode[bool](r)
 		if err == nil {
-			h.setKey(w, r, studentRole, h.currentKey(s), remember)
+			h.gate.SetKey(w, r, signin.Student, h.currentKey(s), remember)
 		}
 		return nil, err
 	})
@@ -97,7 +99,7 @@ func (h *hub) openAssignment(_ http.ResponseWriter, r *http.Request, s *student)
 	if err != nil {
 		return nil, err
 	}
-	if a := h.assignment(form.Assignment); a == nil || h.phaseFor(s, a.ID) != opened {
+	if a := h.assignment(form.Assignment); a == nil || h.phaseFor(s, a.ID) != classdb.Opened {
 		return nil, errors.New("this assignment is not open")
 	}
 	s.life.Lock()
@@ -153,13 +155,13 @@ var rippleRoutes = strings.Fields("feed ripple state findings version row entry 
 // serveRipple serves the web UI for a student's cluster: the hub's own files, and the container's data. Those scripts
 // were written for a server that they can trust, so they run in a sandbox, with an origin of their own and no cookies.
 func (h *hub) serveRipple(w http.ResponseWriter, r *http.Request) (any, error) {
-	s := h.find(func(s *student) bool { return equalSecrets(s.token, r.PathValue("token")) })
+	s := h.find(func(s *student) bool { return signin.EqualSecrets(s.token, r.PathValue("token")) })
 	done, err := admit(r, s)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	defer h.track(r, h.currentKey(s))()
+	defer h.gate.Streams.Track(r, h.currentKey(s))()
 	w.Header().Set("Content-Security-Policy", policy+"; frame-ancestors 'self'; sandbox allow-scripts allow-downloads")
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	switch name := r.PathValue("name"); {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 var errNotFound = problem{http.StatusNotFound, "not found; reload the page"}
@@ -36,7 +37,7 @@ func (h *hub) addAssignmentRoutes(routes staffRoutes) {
 		return nil, h.deleteAssignment(a.ID)
 	})
 	routes.forAssignment("POST", "settings", func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
-		form, err := decode[settingsForm](r)
+		form, err := decode[classdb.SettingsForm](r)
 		if err != nil {
 			return nil, err
 		}
@@ -75,23 +76,23 @@ func (h *hub) addGradeRoutes(routes staffRoutes) {
 		return nil, h.retry(s, a)
 	})
 	routes.forGrade("POST", "extension", func(r *http.Request, s *student, a *assignment) (any, error) {
-		e, err := decode[extension](r)
+		e, err := decode[classdb.Extension](r)
 		if err != nil {
 			return nil, err
 		}
 		return nil, h.extend(s, a, e)
 	})
 	routes.forGrade("POST", "override", func(r *http.Request, s *student, a *assignment) (any, error) {
-		o, err := decode[overrideEdit](r)
+		o, err := decode[classdb.OverrideEdit](r)
 		if err != nil {
 			return nil, err
 		}
-		who := h.staffOf(r)
+		who := h.gate.StaffOf(r)
 		if who == nil { // the key was replaced during the request
 			return nil, errNotStaff
 		}
 		o.GradedBy = who.Name
-		return nil, h.setOverride(s, a, o)
+		return nil, h.editRecord(who.Name, s, a.ID, o.Apply)
 	})
 }
 
@@ -129,13 +130,14 @@ func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	if r.URL.Query().Has("preview") {
-		a.settings = h.defaultSettings(a)
+		a.Settings = h.defaultSettings(a)
 		return preview{a, h.replacedBy(a), h.twinOf(a)}, nil
 	}
 	// The settings come with the assignment, so that it is not open in between. The page always sends them, and so
 	// does not reopen what it corrects.
 	given := r.URL.Query().Get("settings")
-	request := assignRequest{assignment: a, reopen: given == "", origin: origin{Checksum: a.checksum, Base: a.files}}
+	request := assignRequest{assignment: a, reopen: given == ""}
+	request.origin = classdb.Origin{Checksum: a.checksum, Base: a.files}
 	if err := json.Unmarshal([]byte(cmp.Or(given, "{}")), &request.form); err != nil {
 		return nil, err
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/jmoiron/sqlx"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // "Submitted" means saved. A submission is fetched before the home directory and confirmed after it, so the saved work
@@ -38,9 +38,8 @@ func (h *hub) hasUnconfirmed(s *student, r *run) (waiting bool, err error) {
 	if checksum == "" || checksum == r.confirmed || !h.isGraded(r.assignment) {
 		return false, nil
 	}
-	err = h.db.Get(&waiting, `SELECT count(*) = 0 FROM submission JOIN submission_detail USING (id)
-		WHERE student = ? AND assignment = ? AND checksum = ? AND NOT collected`, s.ID, r.assignment, checksum)
-	return waiting, err
+	submitted, err := h.db.Submissions.IsSubmitted(s.pair(r.assignment), checksum)
+	return err == nil && !submitted, err
 }
 
 func (h *hub) announced(s *student) (checksum string) {
@@ -93,14 +92,8 @@ func (h *hub) saveHome(ctx context.Context, s *student, r *run) error {
 	// Compression and the archive's headers can add a little.
 	home, err := r.Call(ctx, http.MethodGet, "/home", nil, h.Limits.Disk+h.Limits.Disk/8)
 	if err == nil {
-		err = transact(h.db, func(tx *sqlx.Tx) error {
-			_, err := tx.Exec(`DELETE FROM snapshot WHERE student = ?1 AND assignment = ?2;
-				REPLACE INTO work VALUES (?1, ?2, ?3);
-				REPLACE INTO work_time VALUES (?1, ?2, ?4);
-				UPDATE student SET progress = ?5, active_at = ?6 WHERE id = ?1`,
-				s.ID, r.assignment, home, began, string(progress), active)
-			return err
-		})
+		saved := classdb.Save{Home: home, At: began, Progress: progress, ActiveAt: active}
+		err = h.db.Work.Save(s.pair(r.assignment), saved)
 	}
 	if err != nil {
 		return fmt.Errorf("the work could not be saved: %w", err)

@@ -2,7 +2,6 @@ package hub
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 )
 
@@ -56,54 +55,6 @@ func TestInvalidSettingsChangeNothing(t *testing.T) {
 		c.rejects("POST assignments/2/settings", form, reason)
 	}
 	if c.assignment(2) != before {
-		t.Errorf("the settings are now %+v", c.assignment(2).settings)
-	}
-}
-
-func TestExamEndsAtItsLimitOrDueDate(t *testing.T) {
-	a := assignment{Open: true, settings: settings{Exam: true, Minutes: 10, DueAt: 2000}}
-	for r, want := range map[record]int64{
-		{}:                              2000,
-		{Started: true, StartedAt: 100}: 700,
-		{Started: true, StartedAt: 100, ExtraMinutes: 5}:   1000,
-		{Started: true, StartedAt: 1900}:                   2000,
-		{Started: true, StartedAt: 1900, ExtraMinutes: 5}:  2300,
-		{Started: true, StartedAt: 1900, ExtendedTo: 9000}: 2500,
-	} {
-		if a.phase(r, want-1) == closed || a.phase(r, want) != closed {
-			t.Errorf("%+v ends at %d, want %d", r, a.deadline(r), want)
-		}
-	}
-}
-
-func TestUselessExtensionIsRejected(t *testing.T) {
-	before := record{Started: true}
-	for _, c := range []struct {
-		open                bool
-		now, until, minutes int64
-		want                string
-	}{
-		{true, 900, 0, 6, "<nil>"},
-		{true, 900, 0, 5, "extra minutes must exceed 5"},
-		{true, 900, 9000, 0, "extra minutes must exceed 5"},
-		{true, 300, 9000, 0, "still ends at"},
-		{false, 300, 0, 5, "would stay closed"},
-		{false, 300, 9000, 0, "<nil>"},
-	} {
-		a := assignment{Open: c.open, settings: settings{Exam: true, Minutes: 10, DueAt: 2000}}
-		after := record{Started: true, ExtendedTo: c.until, ExtraMinutes: c.minutes, AfterClose: c.until != 0}
-		if err := a.checkExtension(before, after, c.now); !strings.Contains(fmt.Sprint(err), c.want) {
-			t.Errorf("%+v: got %v", c, err)
-		}
-	}
-}
-
-func TestALaterDueDateOvertakesAnExtension(t *testing.T) {
-	for due, want := range map[int64]bool{100: true, 200: false, 300: false} {
-		a := assignment{Open: true}
-		a.DueAt = due
-		if got := a.isExtended(record{ExtendedTo: 200}); got != want {
-			t.Errorf("due at %d: extended is %v", due, got)
-		}
+		t.Errorf("the settings are now %+v", c.assignment(2).Settings)
 	}
 }

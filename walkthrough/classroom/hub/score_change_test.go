@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 func TestRecordNamesEachCause(t *testing.T) {
 	c := newCourse(t)
-	c.db.MustExec(`UPDATE submission SET points = 0, maximum = 0, note = 'grading timed out'`)
+	c.db.SQLForTests().MustExec(`UPDATE submission SET points = 0, maximum = 0, note = 'grading timed out'`)
 	c.must("POST assignments/2/students/1/retry", "")
 	check(t, c.store(c.ada.ID, 2, []byte("damaged"), false))
 	check(t, c.gradePending())
@@ -17,7 +19,7 @@ func TestRecordNamesEachCause(t *testing.T) {
 	c.must("POST assignments/2/students/1/override", `{"points": 13.5, "maximum": 20}`)
 	c.must("POST assignments/2/students/1/override", `{}`)
 
-	changes, err := c.scoreChanges(pair{c.ada.ID, 2})
+	changes, err := c.db.Grades.Changes(classdb.Pair{Student: c.ada.ID, Assignment: 2})
 	check(t, err)
 	got := ""
 	for _, one := range changes {

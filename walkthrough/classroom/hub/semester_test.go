@@ -12,8 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/jmoiron/sqlx"
-
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -28,9 +27,9 @@ type ledger struct {
 	names    []string // of the students, whose IDs start at 1
 	tasks    []*task
 	breaks   [12]bool // before each week
-	extended map[pair]int
-	points   map[pair]int
-	excused  map[pair]bool
+	extended map[classdb.Pair]int
+	points   map[classdb.Pair]int
+	excused  map[classdb.Pair]bool
 	happened map[string]int
 
 	editedOnPage bool
@@ -63,7 +62,8 @@ func TestSemesterEqualsItsLedger(t *testing.T) {
 func newLedger(t *testing.T, seed uint64) *ledger {
 	l := &ledger{
 		random:   rand.New(rand.NewPCG(seed, 0)),
-		extended: map[pair]int{}, points: map[pair]int{}, excused: map[pair]bool{}, happened: map[string]int{},
+		extended: map[classdb.Pair]int{}, points: map[classdb.Pair]int{}, excused: map[classdb.Pair]bool{},
+		happened: map[string]int{},
 	}
 	for i := range 24 {
 		one := &task{id: int64(i + 2), name: fmt.Sprint(i + 1), column: fmt.Sprint("lesson-", i+1), week: i / 2, worth: 1}
@@ -154,7 +154,7 @@ func (l *ledger) recentTask() *task {
 }
 
 func (l *ledger) isOver(student int64, one *task) bool {
-	return l.today > max(one.due, l.extended[pair{student, one.id}])
+	return l.today > max(one.due, l.extended[classdb.Pair{Student: student, Assignment: one.id}])
 }
 
 func (l *ledger) work() {
@@ -171,7 +171,7 @@ func (l *ledger) work() {
 	points := l.random.IntN(one.worth + 1)
 	event := "practice"
 	if mayWork {
-		p := pair{s.ID, one.id}
+		p := classdb.Pair{Student: s.ID, Assignment: one.id}
 		l.points[p] = max(l.points[p], points)
 		event = map[bool]string{false: "submission", true: "late submission"}[l.today > one.due]
 	} else if !mayPractice {
@@ -191,10 +191,11 @@ func (l *ledger) submit(s *student, points, worth int) {
 		return
 	}
 	check(l.t, l.store(s.ID, s.Assignment, []byte(s.status.Submission), false))
-	pending, err := l.submissions(`result IS NULL`)
+	pending, err := l.db.Submissions.Pending()
 	check(l.t, err)
-	result := lab.Handin{Results: []lab.Result{{Points: points, Passed: true}, {Points: worth - points}}}
-	check(l.t, transact(l.db, func(tx *sqlx.Tx) error { return l.storeResults(tx, pending, []lab.Handin{result}) }))
+	result, err := storable(lab.Handin{Results: []lab.Result{{Points: points, Passed: true}, {Points: worth - points}}})
+	check(l.t, err)
+	check(l.t, l.db.Submissions.SetResults(pending, []classdb.Result{result}))
 }
 
 func (l *ledger) extendAll(student int64) {
@@ -203,7 +204,7 @@ func (l *ledger) extendAll(student int64) {
 		`{"timeZone": "America/New_York", "until": "`+dateOf(until)+`T23:58"}`)
 	for _, one := range l.tasks {
 		if one.due < until {
-			p := pair{student, one.id}
+			p := classdb.Pair{Student: student, Assignment: one.id}
 			l.extended[p] = max(l.extended[p], until)
 		}
 	}
@@ -219,7 +220,7 @@ func (l *ledger) staffActs() {
 		one.due += 3
 		l.must(fmt.Sprintf("POST assignments/%d/settings", one.id), `{"due": "`+dateOf(one.due)+`T23:58"}`)
 	case 6, 7, 8:
-		p := pair{l.anyStudent(), l.recentTask().id}
+		p := classdb.Pair{Student: l.anyStudent(), Assignment: l.recentTask().id}
 		l.excused[p] = !l.excused[p]
 		l.happened["excusal"]++
 		l.must(fmt.Sprintf("POST assignments/%d/students/%d/override", p.Assignment, p.Student),
@@ -274,7 +275,7 @@ func (l *ledger) cell(student int64, tasks []*task) string {
 	var sum, whole, own int
 	var submitted, open bool
 	for _, one := range tasks {
-		p := pair{student, one.id}
+		p := classdb.Pair{Student: student, Assignment: one.id}
 		points, found := l.points[p]
 		whole += one.worth
 		if l.excused[p] || one.removed && points == 0 {

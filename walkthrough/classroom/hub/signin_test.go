@@ -5,6 +5,8 @@ import (
 	"net/netip"
 	"os"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 )
 
 var (
@@ -31,7 +33,7 @@ var (
 func TestAssistantsHelpAndGrade(t *testing.T) {
 	c := newCourse(t)
 	c.must("POST assistants", `{"name": "Tess"}`)
-	key := c.assistants[0].Key
+	key := c.gate.Staff()[1].Key
 	for _, line := range teacherOnlyRoutes {
 		expect(t, c.asStaff(key, line, "{}"), 403, "only the teacher")
 	}
@@ -48,11 +50,11 @@ func TestAssistantsHelpAndGrade(t *testing.T) {
 func TestEveryKeyCanBeReplaced(t *testing.T) {
 	c := newCourse(t)
 	c.must("POST assistants", `{"name": "Tess"}`)
-	staffKeys := []string{c.key, c.assistants[0].Key}
-	ada := c.cookie(studentRole, c.ada.Key)
-	grace := c.cookie(studentRole, c.grace.Key)
+	staffKeys := []string{c.key(), c.gate.Staff()[1].Key}
+	ada := c.cookie(signin.Student, c.ada.Key)
+	grace := c.cookie(signin.Student, c.grace.Key)
 	ripple := "GET /ripple/" + c.ada.token + "/"
-	code := c.code
+	code := c.code()
 	for _, path := range []string{"key", "assistants/1/key", "students/1/key", "code"} {
 		c.must("POST "+path, "")
 	}
@@ -81,13 +83,13 @@ func TestUserHeaderNeedsTheTrustedProxy(t *testing.T) {
 	c := newCourse(t)
 	c.must("POST students/1/edit", `{"name": "Ada", "login": "al"}`)
 	c.must("POST assistants", `{"name": "Tess", "login": "tess"}`)
-	c.UserHeader = "X-User"
-	c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
+	c.gate.Proxy.UserHeader = "X-User"
+	c.gate.Proxy.Trusted = []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
 	expect(t, c.send("GET /api/me", "", "X-User", "al", "X-Forwarded-For", "192.0.2.1"), 401, "")
 	expect(t, c.send("GET /api/teacher/class", "", "X-User", "tess"), 401, "")
 
-	c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
-	leftBehind := c.cookie(studentRole, c.grace.Key)
+	c.gate.Proxy.Trusted = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
+	leftBehind := c.cookie(signin.Student, c.grace.Key)
 	expect(t, c.send("GET /api/me", "", append(leftBehind, "X-User", "AL")...), 200, "Ada")
 	expect(t, c.send("GET /api/me", "", append(leftBehind, "X-User", "Grace")...), 401, "")
 	expect(t, c.send("GET /api/teacher/class", "", "X-User", "tess"), 200, "")
@@ -95,10 +97,10 @@ func TestUserHeaderNeedsTheTrustedProxy(t *testing.T) {
 	expect(t, c.send("GET /api/teacher/class", "", "X-User", ""), 401, "")
 
 	c.must("POST enrollment", "true")
-	expect(t, c.joinAs("Edsger", c.code, "X-User", "ed"), 200, "")
+	expect(t, c.joinAs("Edsger", c.code(), "X-User", "ed"), 200, "")
 	expect(t, c.send("GET /api/me", "", "X-User", "ed"), 200, "Edsger")
 	c.must("POST students/3/remove", "")
-	expect(t, c.joinAs("Ed", c.code, "X-User", "ed"), 400, "was removed")
+	expect(t, c.joinAs("Ed", c.code(), "X-User", "ed"), 400, "was removed")
 }
 
 func TestOnlyAMovedClassKeepsItsContainers(t *testing.T) {
@@ -106,13 +108,14 @@ func TestOnlyAMovedClassKeepsItsContainers(t *testing.T) {
 	load := func(file string, newKey bool) *hub {
 		h, err := open(t.Context(), Config{File: file, Log: io.Discard, NewTeacherKey: newKey})
 		check(t, err)
-		h.db.MustExec(`REPLACE INTO student (name, key, assignment, container, active_at) VALUES ('A', 'k', 1, 'c', 0)`)
+		h.db.SQLForTests().MustExec(
+			`REPLACE INTO student (name, key, assignment, container, active_at) VALUES ('A', 'k', 1, 'c', 0)`)
 		check(t, h.db.Close())
 		return h
 	}
 	first := load("a.db", false)
 	check(t, os.Rename("a.db", "b.db"))
-	if moved := load("b.db", true); moved.id != first.id || moved.key == first.key {
+	if moved := load("b.db", true); moved.id != first.id || moved.key() == first.key() {
 		t.Error("a moved class with a new key must have the old label")
 	}
 	file, err := os.ReadFile("b.db")

@@ -2,8 +2,6 @@ package hub
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 	"net/http"
 	"time"
 )
@@ -38,33 +36,18 @@ func (h *hub) takeSnapshot(ctx context.Context, r *run, route string, why ending
 	return file
 }
 
-// setSnapshot deletes the later snapshot, and both if file is empty. That must precede any change to the saved work.
-func (h *hub) setSnapshot(s *student, assignment int64, file []byte) (err error) {
-	if len(file) == 0 {
-		_, err = h.db.Exec(`DELETE FROM snapshot WHERE student = ? AND assignment = ?`, s.ID, assignment)
-	} else {
-		_, err = h.db.Exec(`REPLACE INTO snapshot VALUES (?, ?, ?)`, s.ID, assignment, file)
-	}
-	return err
-}
-
 // keepLaterSnapshot needs s.life, and the saved work with its snapshot. The container must be discarded afterwards.
 func (h *hub) keepLaterSnapshot(ctx context.Context, s *student, r *run, why ending) error {
 	r.retired.Store(true)
 	// If the hub is killed from here on, the next one removes the container.
-	if _, err := h.db.Exec(`UPDATE student SET container = '' WHERE id = ?`, s.ID); err != nil {
+	if err := h.db.Work.ForgetContainer(s.ID); err != nil {
 		return err
 	}
 	file := h.takeSnapshot(ctx, r, laterSnapshotRoute, why)
 	if file == nil {
 		return nil
 	}
-	return h.setLaterSnapshot(s, r.assignment, file)
-}
-
-func (h *hub) setLaterSnapshot(s *student, assignment int64, file []byte) error {
-	_, err := h.db.Exec(`REPLACE INTO later_snapshot VALUES (?, ?, coalesce(?, x''))`, s.ID, assignment, file)
-	return err
+	return h.db.Work.SetLaterSnapshot(s.pair(r.assignment), file)
 }
 
 // savedSnapshots makes a missing one from the saved work. Even with an error, it returns those that it has.
@@ -73,11 +56,11 @@ func (h *hub) savedSnapshots(s *student, a *assignment, withLater bool) ([][]byt
 	if err != nil {
 		return nil, err
 	}
-	var later []byte
-	if withLater {
-		err = h.db.Get(&later, `SELECT file FROM later_snapshot WHERE student = ? AND assignment = ?`, s.ID, a.ID)
+	if !withLater {
+		return [][]byte{first}, nil
 	}
-	if errors.Is(err, sql.ErrNoRows) {
+	later, found, err := h.db.Work.LaterSnapshot(s.pair(a.ID))
+	if err == nil && !found {
 		later, err = h.fromSavedWork(h.ctx, s, a, laterSnapshotRoute, maxSubmissionBytes)
 	}
 	if err != nil {
@@ -89,8 +72,8 @@ func (h *hub) savedSnapshots(s *student, a *assignment, withLater bool) ([][]byt
 // savedSubmission returns the saved work as a submission, or nil if there is no work. It needs route only if
 // there is no snapshot.
 func (h *hub) savedSubmission(ctx context.Context, s *student, a *assignment, route string) (file []byte, err error) {
-	err = h.db.Get(&file, `SELECT file FROM snapshot WHERE student = ? AND assignment = ?`, s.ID, a.ID)
-	if !errors.Is(err, sql.ErrNoRows) {
+	file, found, err := h.db.Work.Snapshot(s.pair(a.ID))
+	if err != nil || found {
 		return file, err
 	}
 	return h.fromSavedWork(ctx, s, a, route, maxSubmissionBytes)
@@ -99,8 +82,7 @@ func (h *hub) savedSubmission(ctx context.Context, s *student, a *assignment, ro
 // fromSavedWork requests route from a temporary container, which the student cannot reach and which is never saved.
 // It returns nil if there is no saved work.
 func (h *hub) fromSavedWork(ctx context.Context, s *student, a *assignment, route string, limit int64) ([]byte, error) {
-	var saved bool
-	err := h.db.Get(&saved, `SELECT count(*) FROM work WHERE student = ? AND assignment = ?`, s.ID, a.ID)
+	saved, err := h.db.Work.IsSaved(s.pair(a.ID))
 	if err != nil || !saved {
 		return nil, err
 	}

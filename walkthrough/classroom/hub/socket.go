@@ -14,6 +14,7 @@ import (
 	"github.com/gorilla/websocket"
 	"golang.org/x/time/rate"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -131,7 +132,7 @@ func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *stud
 	}
 	v, _ := h.viewOf(s)
 	_ = c.sendView(v) // so that the student can choose other work, even if this does not start
-	if r.URL.Query().Has("stay") && h.phaseFor(s, v.Assignment) != opened {
+	if r.URL.Query().Has("stay") && h.phaseFor(s, v.Assignment) != classdb.Opened {
 		c.end(closedAssignment)
 		return nil, nil
 	}

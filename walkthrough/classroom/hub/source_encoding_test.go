@@ -33,7 +33,7 @@ func TestStoredExerciseInUTF16WithoutBOMOpens(t *testing.T) {
 			}
 			source, err := folder.Zip()
 			check(t, err)
-			_, err = h.db.Exec(`UPDATE assignment SET source = ? WHERE id = ?`, source, before.ID)
+			_, err = h.db.SQLForTests().Exec(`UPDATE assignment SET source = ? WHERE id = ?`, source, before.ID)
 			check(t, err)
 			check(t, h.db.Close())
 

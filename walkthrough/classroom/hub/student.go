@@ -10,14 +10,14 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/internal/lms"
 )
 
 // student is a row of its table, and the state of the student's container.
 type student struct {
-	ID       int64
-	WorkName string `db:"work_name"`
+	classdb.Student // guarded by the hub's mutex; changing Assignment or Container also needs life
 
 	requests *rate.Limiter // from the student's browsers
 	slots    chan struct{} // holds a value for each of those in progress
@@ -26,24 +26,14 @@ type student struct {
 	packing sync.Mutex // held while the student's files are fetched, which can take a container
 	life    sync.Mutex // held while the container is started, saved or removed
 
-	// Guarded by the hub's mutex. Changing the first three also needs life.
-	Assignment int64
-	Container  string
-	run        *run // nil unless the hub is attached to Container
+	// Guarded by the hub's mutex. Changing run also needs life.
+	run *run // nil unless the hub is attached to Container
 
-	Name, Email, Login, Number string
+	token     string                   // in the address of the student's ripple, which cannot use cookies
+	records   map[int64]classdb.Record // by assignment
+	failures  map[int64]failure        // likewise
+	movedFrom int64                    // the assignment whose closing moved the student to the current one
 
-	Key       string
-	token     string            // in the address of the student's ripple, which cannot use cookies
-	RemovedAt int64             `db:"removed_at"`
-	records   map[int64]record  // by assignment
-	failures  map[int64]failure // likewise
-	movedFrom int64             // the assignment whose closing moved the student to the current one
-
-	Progress   []byte // as last saved
-	ActiveAt   int64  `db:"active_at"`
-	HelpAt     int64  `db:"help_at"`
-	Question   string
 	status     workspace.Status
 	advancedAt int64 // when a step or check was last completed
 	size       workspace.Size
@@ -56,7 +46,7 @@ type student struct {
 
 func (s *student) init() {
 	s.setKey(s.Key)
-	s.records = map[int64]record{}
+	s.records = map[int64]classdb.Record{}
 	s.failures = map[int64]failure{}
 	s.requests = rate.NewLimiter(100, 200)
 	s.slots = make(chan struct{}, 32)
@@ -117,8 +107,10 @@ func (h *hub) touch(s *student) {
 }
 
 func (h *hub) loadStudents() error {
-	err := h.db.Select(&h.students, `SELECT * FROM student WHERE removed_at = 0 ORDER BY id`)
-	for _, s := range h.students {
+	rows, err := h.db.People.Students()
+	for _, row := range rows {
+		s := &student{Student: row}
+		h.students = append(h.students, s)
 		s.init()
 		err = errors.Join(err, h.loadRecords(s))
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kuberow/internal/base/textfile"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/syllabus"
 	"kuberow/walkthrough/manual"
 )
@@ -21,7 +22,7 @@ import (
 
 // timetable is a valid schedule with its dates and prepared exercises.
 type timetable struct {
-	storedSchedule
+	classdb.Schedule
 	name     string // of the file
 	first    time.Time
 	zone     *time.Location
@@ -43,20 +44,20 @@ func readTimetable(name string, raw []byte, start, zone string, find exerciseFin
 	if err != nil || first.Year() < 2000 {
 		return nil, fmt.Errorf("invalid start date %q; expected one such as 2030-01-31", start)
 	}
-	location, err := loadZone(zone)
+	location, err := classdb.LoadZone(zone)
 	if err != nil {
 		return nil, err
 	}
 	text, _ := textfile.Decode(name, raw) // Parse has decoded it too
 	meaning, _ := json.Marshal(weeks)     // it has only texts and integers
 	t := &timetable{
-		storedSchedule: storedSchedule{Text: string(text), Start: start, TimeZone: zone},
-		name:           name, first: first, zone: location, checksum: fmt.Sprintf("%x", sha256.Sum256(meaning)),
+		Schedule: classdb.Schedule{Text: string(text), Start: start, TimeZone: zone},
+		name:     name, first: first, zone: location, checksum: fmt.Sprintf("%x", sha256.Sum256(meaning)),
 	}
 	for _, warning := range syllabus.Warnings(weeks, first) {
 		t.warnings = append(t.warnings, name+": "+warning)
 	}
-	if warning := zoneWarning(zone); warning != "" {
+	if warning := classdb.ZoneWarning(zone); warning != "" {
 		t.warnings = append(t.warnings, warning)
 	}
 	for _, w := range weeks {
@@ -76,7 +77,7 @@ func (t *timetable) mistake(line int, err error) error {
 }
 
 func (t *timetable) timeOf(m syllabus.Moment) (int64, error) {
-	seconds, err := parseLocalTime(m.Local(t.first), t.TimeZone)
+	seconds, err := classdb.ParseLocalTime(m.Local(t.first), t.TimeZone)
 	if err == nil && seconds != 0 {
 		err = m.Check(time.Unix(seconds, 0).In(t.zone))
 	}

@@ -11,6 +11,7 @@ import (
 
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/syllabus"
 )
 
@@ -54,7 +55,7 @@ func findBeside(ctx context.Context, file, text, classDir string) (assignRequest
 	if err != nil {
 		return assignRequest{}, err
 	}
-	from := origin{Place: placeOf(path, classDir), Checksum: a.checksum, Base: a.files}
+	from := classdb.Origin{Place: placeOf(path, classDir), Checksum: a.checksum, Base: a.files}
 	return assignRequest{assignment: a, argument: archive.Redact(text), origin: from}, nil
 }
 
@@ -80,7 +81,7 @@ func (h *hub) scheduledSources() (requests []assignRequest) {
 // assignScheduleArgument loads the command line's schedule, unless that is the same as the last time.
 func (h *hub) assignScheduleArgument() error {
 	t := h.timetable
-	last, err := h.storedSchedule()
+	last, err := h.db.Assignments.Schedule()
 	if err != nil || t == nil {
 		return err
 	}
@@ -138,5 +139,5 @@ func (c *plannedChange) outcome() string {
 	if c.After.Deleted {
 		return string(c.Effect)
 	}
-	return fmt.Sprintf("%s; due %s", c.Effect, cmp.Or(c.After.formatTime(c.After.DueAt), "when you close it"))
+	return fmt.Sprintf("%s; due %s", c.Effect, cmp.Or(c.After.FormatTime(c.After.DueAt), "when you close it"))
 }

@@ -3,7 +3,7 @@ package hub
 import (
 	"encoding/json"
 
-	"github.com/jmoiron/sqlx"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // loadTimetable assigns all of a schedule or nothing. With preview, it only returns what would change.
@@ -27,7 +27,7 @@ func (h *hub) loadTimetable(t *timetable, preview bool) ([]plannedChange, error)
 	if changes, err = h.plan(t); err != nil { // students kept working during the checks, which can start containers
 		return nil, err
 	}
-	if err := transact(h.db, func(tx *sqlx.Tx) error { return h.storeTimetable(tx, t, changes) }); err != nil {
+	if err := h.db.Assignments.Edit(func(e classdb.Edit) error { return t.store(e, changes) }); err != nil {
 		return nil, err
 	}
 	h.locked(func() { h.weeks = t.weeks })
@@ -48,15 +48,10 @@ func (h *hub) checkChange(t *timetable, c plannedChange) error {
 	return t.mistake(c.slot.line, err)
 }
 
-func (h *hub) storeTimetable(tx *sqlx.Tx, t *timetable, changes []plannedChange) error {
+func (t *timetable) store(e classdb.Edit, changes []plannedChange) error {
 	for _, c := range changes {
-		if c.Effect == withdrawn {
-			if _, err := tx.Exec(`INSERT INTO deleted_assignment VALUES (?)`, c.After.ID); err != nil {
-				return err
-			}
-		}
 		if c.slot == nil {
-			if err := c.After.storeOptional(tx); err != nil {
+			if err := e.SetListing(&c.After.Assignment); err != nil {
 				return err
 			}
 			continue
@@ -65,7 +60,7 @@ func (h *hub) storeTimetable(tx *sqlx.Tx, t *timetable, changes []plannedChange)
 		if c.Before == nil {
 			request.origin = c.slot.request.origin
 		}
-		if err := h.storeAssignment(tx, request, c.Before); err != nil {
+		if err := request.store(e, c.Before); err != nil {
 			return t.mistake(c.slot.line, err)
 		}
 		c.slot.Assignment = c.After.ID
@@ -74,9 +69,6 @@ func (h *hub) storeTimetable(tx *sqlx.Tx, t *timetable, changes []plannedChange)
 	if err != nil {
 		return err
 	}
-	_, err = tx.Exec(`INSERT INTO class_schedule VALUES (1, ?1, ?2, ?3, ?4, ?5 = '', ?5)
-		ON CONFLICT DO UPDATE SET text = ?1, start = ?2, time_zone = ?3, weeks = ?4, from_page = ?5 = '',
-			command = iif(?5 = '', command, ?5)`,
-		t.Text, t.Start, t.TimeZone, string(weeks), t.Command)
-	return err
+	t.Weeks = string(weeks)
+	return e.SetSchedule(t.Schedule)
 }

@@ -2,6 +2,8 @@ package hub
 
 import (
 	"slices"
+
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // An edited schedule is merged like a branch: the last schedule is the base, and a setting that differs from the base
@@ -73,7 +75,7 @@ func (h *hub) beginChange(s *slot) plannedChange {
 		return plannedChange{Before: old, After: new(*old), slot: s}
 	}
 	a := *s.request.assignment
-	a.settings = h.defaultSettings(&a)
+	a.Settings = h.defaultSettings(&a)
 	return plannedChange{After: &a, slot: s}
 }
 
@@ -92,24 +94,24 @@ func (c *plannedChange) merge(base *slot, zone string) error {
 		a.TimeZone = zone
 	}
 	// A schedule never turns an exam into a lab, which would hand out its files.
-	var form settingsForm
+	var form classdb.SettingsForm
 	if c.slot.Minutes > 0 && (base == nil || base.Minutes == a.Minutes) {
-		form = settingsForm{Exam: new(true), Minutes: &c.slot.Minutes}
+		form = classdb.SettingsForm{Exam: new(true), Minutes: &c.slot.Minutes}
 	}
-	err := a.apply(form)
+	err := a.Apply(form)
 	a.setTitle(a.exercise)
 	return err
 }
 
 func (c *plannedChange) effect(now int64) effect {
-	isClosed := c.After.phase(record{}, now) == closed
+	isClosed := c.After.Phase(classdb.Record{}, now) == classdb.Closed
 	if c.Before == nil {
 		if c.After.DueAt != 0 && c.After.DueAt <= now {
 			return addedLate
 		}
 		return added
 	}
-	wasClosed := c.Before.phase(record{}, now) == closed
+	wasClosed := c.Before.Phase(classdb.Record{}, now) == classdb.Closed
 	switch {
 	case c.After.Deleted:
 		return keptDeleted
@@ -123,7 +125,7 @@ func (c *plannedChange) effect(now int64) effect {
 		return reopens
 	case !c.After.Open:
 		return keptClosed
-	case c.Before.settings != c.After.settings:
+	case c.Before.Settings != c.After.Settings:
 		return rescheduled
 	case !c.slot.hasDatesOf(c.After) || c.slot.Minutes != c.After.Minutes:
 		return keptSettings
@@ -133,9 +135,8 @@ func (c *plannedChange) effect(now int64) effect {
 
 // planUnlisted handles the assignments that only the last schedule lists.
 func (h *hub) planUnlisted(bases map[int64]*slot) (changes []plannedChange, err error) {
-	var used []int64 // from the table, which also has the records of removed students
-	const query = `SELECT assignment FROM record UNION SELECT assignment FROM submission`
-	if err := h.db.Select(&used, query); err != nil {
+	used, err := h.db.Assignments.Used()
+	if err != nil {
 		return nil, err
 	}
 	for _, a := range h.graded() {

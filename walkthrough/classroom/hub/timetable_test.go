@@ -141,11 +141,11 @@ func TestScheduledFolderIsCorrectedLikeAnArgument(t *testing.T) {
 	c := openQuietly(t, command, "2030-03-19T00:00")
 	writeLab(t, "course/own", "Edited")
 	c.reopen(c.Config)
-	expect(t, c.asStaff(c.key, "GET class", ""), 200, "Lab: Edited")
+	expect(t, c.asStaff(c.key(), "GET class", ""), 200, "Lab: Edited")
 	expect(t, c.upload(writeLab(t, "laptop/own", "Uploaded")), 200, "")
 	c.reopen(c.Config)
 	c.expectEffects(loadLine, plan, "")
-	expect(t, c.asStaff(c.key, "GET class", ""), 200, "Lab: Uploaded")
+	expect(t, c.asStaff(c.key(), "GET class", ""), 200, "Lab: Uploaded")
 }
 
 func TestReleasedClassAdoptsASchedule(t *testing.T) {
@@ -159,8 +159,8 @@ func TestZoneAbbreviationNamesItsRegion(t *testing.T) {
 	c := openQuietly(t, Config{Schedule: "workshop", Start: "2030-09-02", TimeZone: "EST"}, "2030-08-01T00:00")
 	for range 2 {
 		c.logged("use the zone America/New_York")
-		if a := c.assignment(2); a.formatTime(a.OpensAt) != "2030-09-02T09:00:00-05:00" {
-			t.Errorf("the first lesson opens at %s", a.formatTime(a.OpensAt))
+		if a := c.assignment(2); a.FormatTime(a.OpensAt) != "2030-09-02T09:00:00-05:00" {
+			t.Errorf("the first lesson opens at %s", a.FormatTime(a.OpensAt))
 		}
 		c.reopen(c.Config)
 	}
@@ -177,11 +177,11 @@ func TestAmbiguousScheduleWarnsAndKeepsItsDates(t *testing.T) {
 		"ends on Sunday, March 31, not on Wednesday, April 3",
 	} {
 		c.logged(warning)
-		expect(t, c.asStaff(c.key, loadLine+"&preview", plan), 200, warning)
+		expect(t, c.asStaff(c.key(), loadLine+"&preview", plan), 200, warning)
 		c.reopen(c.Config) // an unchanged file is not loaded again, but its warnings are repeated
 	}
-	if a := c.assignment(3); a.formatTime(a.DueAt) != "2030-04-01T23:59:00Z" {
-		t.Errorf("lesson 2 is due at %s", a.formatTime(a.DueAt))
+	if a := c.assignment(3); a.FormatTime(a.DueAt) != "2030-04-01T23:59:00Z" {
+		t.Errorf("lesson 2 is due at %s", a.FormatTime(a.DueAt))
 	}
 }
 
@@ -189,7 +189,7 @@ func TestStudentsSeeBreaks(t *testing.T) {
 	t.Chdir(t.TempDir())
 	c := openQuietly(t, Config{}, "2030-03-01T00:00")
 	const plan = "weeks: [{title: A, exercises: [1]}, {break: 2 weeks}, {title: B, exercises: [2]}]"
-	expect(t, c.asStaff(c.key, loadLine, plan), 200, "lasts from Monday, March 25 to Sunday, April 7")
+	expect(t, c.asStaff(c.key(), loadLine, plan), 200, "lasts from Monday, March 25 to Sunday, April 7")
 	start := time.Date(2030, 3, 24, 23, 0, 0, 0, time.UTC).Unix()
 	end := time.Date(2030, 4, 7, 22, 0, 0, 0, time.UTC).Unix()
 	want := fmt.Sprintf(`{"title":"2 weeks","startsAt":%d,"endsAt":%d}`, start, end)

@@ -4,29 +4,30 @@ import (
 	"errors"
 	"net/http"
 
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
 // view is what a student's page shows.
 type view struct {
-	Name        string           `json:"name"`
-	Assignments []*assignment    `json:"assignments"` // Open applies to this student
-	Assignment  int64            `json:"assignment"`
-	Submitted   map[int64]int64  `json:"submitted"` // when the student last submitted, by assignment
-	Status      workspace.Status `json:"status"`
-	Size        workspace.Size   `json:"size"`
-	Waiting     bool             `json:"waiting"` // for help
-	Replies     []reply          `json:"replies"` // the unread ones
-	Watched     bool             `json:"watched"`
-	Warning     string           `json:"warning"`
-	Exam        bool             `json:"exam"`
-	Grades      []grade          `json:"grades"`
-	MovedFrom   int64            `json:"movedFrom"`
-	Now         int64            `json:"now"`      // the browser's clock may be wrong
-	Recovery    *recovery        `json:"recovery"` // of the current assignment
-	Retry       bool             `json:"retry"`    // the engine failed to start the container
-	Running     bool             `json:"running"`  // the student has a container
-	Groups      []group          `json:"groups"`
+	Name        string            `json:"name"`
+	Assignments []*assignment     `json:"assignments"` // Open applies to this student
+	Assignment  int64             `json:"assignment"`
+	Submitted   map[int64]int64   `json:"submitted"` // when the student last submitted, by assignment
+	Status      workspace.Status  `json:"status"`
+	Size        workspace.Size    `json:"size"`
+	Waiting     bool              `json:"waiting"` // for help
+	Replies     []classdb.Reply   `json:"replies"` // the unread ones
+	Watched     bool              `json:"watched"`
+	Warning     string            `json:"warning"`
+	Exam        bool              `json:"exam"`
+	Grades      []classdb.Grade   `json:"grades"`
+	MovedFrom   int64             `json:"movedFrom"`
+	Now         int64             `json:"now"`      // the browser's clock may be wrong
+	Recovery    *classdb.Recovery `json:"recovery"` // of the current assignment
+	Retry       bool              `json:"retry"`    // the engine failed to start the container
+	Running     bool              `json:"running"`  // the student has a container
+	Groups      []group           `json:"groups"`
 }
 
 func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
@@ -46,7 +47,7 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 				graded = append(graded, a)
 			}
 			own := *a
-			own.Open = a.phase(s.records[a.ID], now) == opened
+			own.Open = a.Phase(s.records[a.ID], now) == classdb.Opened
 			v.Assignments = append(v.Assignments, &own)
 		}
 		changed = s.changed
@@ -56,27 +57,27 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 	for _, own := range v.Assignments {
 		if own.Practices != 0 {
 			own.Label = "Practice: " + h.contentOf(own).Label
-			own.Open = h.phaseFor(s, own.ID) == opened
+			own.Open = h.phaseFor(s, own.ID) == classdb.Opened
 		}
 	}
 	grades, err := h.grades(graded, s)
-	recovered, unread := h.recoveries(`student = ?`, s.ID) // the playground has no grade
-	v.Recovery = recovered[pair{s.ID, v.Assignment}]
+	recovery, unread := h.db.Work.Recovery(s.pair(v.Assignment)) // the playground has no grade
+	v.Recovery = recovery
 	if err := errors.Join(err, unread); err != nil {
 		v.Warning = "your scores could not be read: " + err.Error()
 	}
-	if v.Replies, err = h.unreadReplies(s); err != nil {
+	if v.Replies, err = h.db.Help.Unread(s.ID); err != nil {
 		v.Warning = "the replies to your questions could not be read: " + err.Error()
 	}
 	for i, g := range grades {
-		for _, one := range g.submissions {
-			earlierAttempt := graded[i].Exam && (!g.record.Started || one.ReceivedAt < g.record.StartedAt)
+		for _, one := range g.Submissions {
+			earlierAttempt := graded[i].Exam && (!g.Record.Started || one.ReceivedAt < g.Record.StartedAt)
 			if !one.Collected && !earlierAttempt { // after an extension, collected work must not look finished
 				v.Submitted[g.Assignment] = one.ReceivedAt
 			}
 		}
 		if !graded[i].Released {
-			g = g.withheld()
+			g = g.Withheld()
 		}
 		v.Grades = append(v.Grades, g)
 	}
@@ -98,12 +99,12 @@ func (h *hub) serveOwnGrades(_ http.ResponseWriter, _ *http.Request, s *student)
 			return nil, err
 		}
 		if !a.Released {
-			f = feedback{grade: f.withheld()}
+			f = feedback{Grade: f.Withheld()}
 		}
 		f.Notes = nil                   // they are for the teacher
 		if n := len(f.Changes); n > 0 { // earlier scores may never have been released
 			f.Changes = f.Changes[n-1:]
-			f.Changes[0].Old = score{}
+			f.Changes[0].Old = classdb.Score{}
 		}
 		all = append(all, f)
 	}

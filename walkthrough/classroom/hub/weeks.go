@@ -1,9 +1,7 @@
 package hub
 
 import (
-	"database/sql"
 	"encoding/json"
-	"errors"
 
 	"kuberow/walkthrough/classroom/syllabus"
 )
@@ -42,27 +40,8 @@ type slot struct {
 	line    int
 }
 
-// storedSchedule is the row of the table class_schedule.
-type storedSchedule struct {
-	Text     string `json:"text"`
-	Start    string `json:"start"`
-	TimeZone string `json:"timeZone" db:"time_zone"`
-	Weeks    string `json:"-"`
-	Command  string `json:"-"`
-	FromPage bool   `json:"-" db:"from_page"`
-}
-
-// storedSchedule has no text if the class has no schedule.
-func (h *hub) storedSchedule() (s storedSchedule, err error) {
-	err = h.db.Get(&s, `SELECT text, start, time_zone, weeks, command, from_page FROM class_schedule`)
-	if errors.Is(err, sql.ErrNoRows) {
-		return storedSchedule{Weeks: "[]"}, nil
-	}
-	return s, err
-}
-
 func (h *hub) loadWeeks() error {
-	s, err := h.storedSchedule()
+	s, err := h.db.Assignments.Schedule()
 	if err != nil {
 		return err
 	}

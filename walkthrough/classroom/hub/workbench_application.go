@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -51,7 +52,7 @@ func (h *hub) applicationHandler() http.Handler {
 func (h *hub) serveApplication(w http.ResponseWriter, r *http.Request) (any, error) {
 	w.Header().Set("Content-Security-Policy", applicationSandbox)
 	token := r.PathValue("token")
-	s := h.find(func(s *student) bool { return equalSecrets(s.applicationToken(), token) })
+	s := h.find(func(s *student) bool { return signin.EqualSecrets(s.applicationToken(), token) })
 	done, err := admit(r, s)
 	if err != nil {
 		return nil, err

@@ -7,13 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/lab"
 )
 
 func TestApplicationTokenOpensNothingElse(t *testing.T) {
 	h := newHub(t)
-	expect(t, h.joinAs("Ada", h.code), 200, "")
+	expect(t, h.joinAs("Ada", h.code()), 200, "")
 	ada := h.students[0]
 	own := "GET /app/" + ada.applicationToken() + "/target/"
 	w := h.send(own, "", "Sec-Fetch-Dest", "iframe", "Sec-Fetch-Site", "same-origin")
@@ -24,7 +25,7 @@ func TestApplicationTokenOpensNothingElse(t *testing.T) {
 	expect(t, h.send(own, "", "Sec-Fetch-Dest", "document"), 403, "only in the Application tab")
 	expect(t, h.send(own, "", "Sec-Fetch-Dest", "script", "Sec-Fetch-Site", "same-origin"), 403, "only in")
 	expect(t, h.send("GET /ripple/"+ada.applicationToken()+"/state", ""), 401, "")
-	expect(t, h.send("GET /app/wrong/target/", "", h.cookie(studentRole, ada.Key)...), 401, "")
+	expect(t, h.send("GET /app/wrong/target/", "", h.cookie(signin.Student, ada.Key)...), 401, "")
 }
 
 func TestApplicationRedirectsStayInside(t *testing.T) {

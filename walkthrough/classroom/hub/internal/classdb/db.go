@@ -1,7 +1,12 @@
-package hub
+// Package classdb holds a class's data, in one SQLite file, and the rules that turn it into deadlines and grades.
+// It knows nothing of HTTP, containers or exercises. Each method that writes is one transaction.
+//
+// The rules are methods of plain values: [Assignment], [Record], [Grade] and [Gradebook].
+package classdb
 
 import (
 	"crypto/rand"
+	"database/sql"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -29,9 +34,45 @@ var version2 string
 
 const applicationID, schemaVersion = 0x6b726363, 2
 
-// openStore opens or creates a class's file, and keeps other processes out of it until it is closed.
-// Statements run without a context, because canceling one could close the connection that holds the lock.
-func openStore(path string) (*sqlx.DB, error) {
+// DB is an open class, with its tables grouped by subject.
+type DB struct {
+	Class       Class
+	People      People
+	Help        Help
+	Assignments Assignments
+	Work        Work
+	Submissions Submissions
+	Grades      Grades
+
+	conn *sqlx.DB
+}
+
+// tables is what each subject needs.
+type tables struct {
+	db  *sqlx.DB
+	now func() int64
+}
+
+// Open opens or creates a class's file, and keeps other processes out of it until it is closed.
+// now returns the time to record, in Unix seconds.
+func Open(path string, now func() int64) (*DB, error) {
+	conn, err := connect(path)
+	if err != nil {
+		return nil, err
+	}
+	t := tables{conn, now}
+	return &DB{Class(t), People(t), Help(t), Assignments(t), Work(t), Submissions(t), Grades(t), conn}, nil
+}
+
+// Close releases the file.
+func (db *DB) Close() error { return db.conn.Close() }
+
+// SQLForTests lets a test stage or inspect rows. The lock keeps it from opening the file itself.
+func (db *DB) SQLForTests() *sqlx.DB { return db.conn }
+
+// connect locks the file. Statements run without a context, because canceling one could close the connection that
+// holds the lock.
+func connect(path string) (*sqlx.DB, error) {
 	if err := createFile(path); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
@@ -83,7 +124,7 @@ func initialize(tx *sqlx.Tx) error {
 	case file.Objects == 0:
 		if _, err = tx.Exec(schema + version2); err == nil {
 			_, err = tx.Exec(`INSERT INTO class (code, teacher_key, counts) VALUES (?, ?, ?)`,
-				newCode(), rand.Text(), countBest)
+				newCode(), rand.Text(), CountBest)
 		}
 		return err
 	case file.Application != applicationID:
@@ -112,4 +153,13 @@ func transact(db *sqlx.DB, f func(*sqlx.Tx) error) error {
 func newCode() string {
 	code := strings.NewReplacer("I", "", "O", "").Replace(rand.Text() + rand.Text())
 	return code[:4] + "-" + code[4:8]
+}
+
+// getOptional is Get for a row that may be missing.
+func getOptional(db sqlx.Queryer, into any, query string, args ...any) (found bool, err error) {
+	err = sqlx.Get(db, into, query, args...)
+	if errors.Is(err, sql.ErrNoRows) {
+		return false, nil
+	}
+	return err == nil, err
 }

@@ -1,4 +1,4 @@
-package hub
+package classdb
 
 import (
 	"os"
@@ -11,7 +11,7 @@ import (
 func TestGitIgnoresANewClass(t *testing.T) {
 	t.Chdir(t.TempDir())
 	check(t, os.WriteFile(".gitignore", []byte("answers"), 0o600))
-	db, err := openStore("class[1].db")
+	db, err := connect("class[1].db")
 	check(t, err)
 	check(t, db.Close())
 	patterns, err := gitignore.ReadPatterns(osfs.New("."), nil)
