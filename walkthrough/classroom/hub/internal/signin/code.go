@@ -43,8 +43,15 @@ func (g *Gate) ReplaceCode() (string, error) {
 func (g *Gate) CheckCode(r *http.Request, entered string) error {
 	simplify := strings.NewReplacer("-", "", " ", "").Replace
 	correct := EqualSecrets(simplify(strings.ToUpper(entered)), simplify(g.Code()))
-	if !g.guesses.admit(g.Proxy.networkOf(r), correct) {
-		return fmt.Errorf("%w from your network; try again in a minute", ErrTooManyCodes)
+	// Behind a chain of proxies, everyone has the last one's address. A login still tells them apart.
+	client := guesser{login: strings.ToLower(g.Proxy.User(r))}
+	source := "your account"
+	if client.login == "" {
+		client.network = g.Proxy.networkOf(r)
+		source = "your network"
+	}
+	if !g.guesses.admit(client, correct) {
+		return fmt.Errorf("%w from %s; try again in a minute", ErrTooManyCodes, source)
 	}
 	if !correct {
 		return ErrWrongCode
@@ -52,14 +59,20 @@ func (g *Gate) CheckCode(r *http.Request, entered string) error {
 	return nil
 }
 
+// guesser has either a login or a network.
+type guesser struct {
+	login   string
+	network netip.Prefix
+}
+
 // guessLimiter counts wrong class codes. Correct ones are free, because a whole classroom may share one address.
 type guessLimiter struct {
 	mu      sync.Mutex
-	clients map[netip.Prefix]*rate.Limiter
+	clients map[guesser]*rate.Limiter
 }
 
 // admit rejects even a correct code after too many wrong ones. Otherwise the limit would not slow guessing.
-func (g *guessLimiter) admit(client netip.Prefix, correct bool) bool {
+func (g *guessLimiter) admit(client guesser, correct bool) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	limiter := g.clients[client]
@@ -68,7 +81,7 @@ func (g *guessLimiter) admit(client netip.Prefix, correct bool) bool {
 	}
 	if limiter == nil {
 		if g.clients == nil || len(g.clients) >= 10_000 {
-			g.clients = map[netip.Prefix]*rate.Limiter{}
+			g.clients = map[guesser]*rate.Limiter{}
 		}
 		limiter = rate.NewLimiter(rate.Every(2*time.Second), 30)
 		g.clients[client] = limiter

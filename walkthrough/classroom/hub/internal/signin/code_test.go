@@ -46,3 +46,17 @@ func TestCorrectCodeIsRejectedAfterTooManyWrongOnes(t *testing.T) {
 		t.Errorf("from another network, got %v", err)
 	}
 }
+
+func TestWrongCodesAreCountedByLogin(t *testing.T) {
+	const proxy = "192.0.2.1"
+	g := newGate()
+	exhaust(t, g, proxy, "eve")
+	if err := guess(g, g.code, "192.0.2.2", "EVE"); !errors.Is(err, ErrTooManyCodes) {
+		t.Errorf("from another address, the same user got %v", err)
+	}
+	for _, user := range []string{"ada", ""} {
+		if err := guess(g, g.code, proxy, user); err != nil {
+			t.Errorf("from the same address, the user %q got %v", user, err)
+		}
+	}
+}
