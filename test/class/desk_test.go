@@ -113,6 +113,8 @@ func TestTeacherChoosesColumnsAndExportsForExcel(t *testing.T) {
 	desk.inspect("teacher-unknown-columns")
 	desk.choose("column-name", "2")
 	desk.choose("column-email", "3")
+	desk.see("#plan", "Choose what the file starts with")
+	desk.choose("first-row", "headings")
 	desk.see("#plan", "Zoë Müller · z@example.org")
 	desk.finish("Import")
 	desk.see("#members-1", "Zoë Müller\tz@example.org")

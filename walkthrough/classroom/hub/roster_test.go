@@ -114,3 +114,15 @@ func TestTeacherChoosesTheRostersColumns(t *testing.T) {
 	c.must("POST roster?name=2&login=3", file)
 	c.exports("links.csv", "Cy Young", map[string]string{"login": "cy"})
 }
+
+func TestListWithoutHeadingsKeepsItsFirstStudent(t *testing.T) {
+	c := newCourse(t)
+	const file = "Bo Li,bl\nCy Young,cy\n"
+	expect(t, c.asStaff(c.key(), "POST roster/columns", file), 200, `"guessed":true`)
+	expect(t, c.asStaff(c.key(), "POST roster/columns", "Name\nBo Li\n"), 200, `"guessed":false`)
+	const line = "POST roster?firstRow=student&name=1&login=2"
+	c.rejects(line, file+"Di,bl\n", "rows 1 and 3 both have")
+	c.must(line, file)
+	c.exports("links.csv", "Bo Li", map[string]string{"login": "bl"})
+	c.exports("links.csv", "Cy Young", map[string]string{"login": "cy"})
+}

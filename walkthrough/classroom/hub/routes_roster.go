@@ -91,6 +91,9 @@ func requestedRoster(r *http.Request) (*lms.Roster, error) {
 	if err != nil {
 		return nil, rosterError(err)
 	}
+	if query.Get("firstRow") == "student" {
+		roster.StartWithStudent()
+	}
 	return roster, nil
 }
 

@@ -135,12 +135,30 @@ func findUnknownHeader(blank sheet, text string) (*Gradebook, error) {
 	if err != nil {
 		return nil, err
 	}
-	if g.header < 0 || slices.ContainsFunc(g.rows[g.header].cells, email().MatchString) { // that row is a student
+	if g.header < 0 {
 		return nil, errNoIdentity
 	}
 	g.roles = make([]role, len(g.rows[g.header].cells))
 	g.layout = g.findLayout()
+	if slices.ContainsFunc(g.rows[g.header].cells, email().MatchString) { // that row is a student
+		g.dropHeader()
+	}
 	return g, nil
+}
+
+// dropHeader makes every row a student's. The empty header comes last, so that the rows keep their numbers.
+func (g *Gradebook) dropHeader() {
+	g.headless = true
+	g.header = len(g.rows)
+	g.rows = append(g.rows, row{cells: make([]string, len(g.roles))})
+}
+
+// firstBelowHeader returns the index of the first row that can be a student's.
+func (g *Gradebook) firstBelowHeader() int {
+	if g.headless {
+		return 0
+	}
+	return g.header + 1
 }
 
 // pointsSuffix is what Blackboard and Brightspace add: "[Total Pts: 20 Score] |1234", which is translated, and
@@ -171,6 +189,9 @@ func (g *Gradebook) columnsNamed(name string) []int {
 
 const noColumn = -1
 
+// errSeveralColumns lacks the advice, because the command and the teacher's page choose a column differently.
+var errSeveralColumns = errors.New("several columns could hold the grade")
+
 // findColumn returns the requested column, or else the assignment's, a generic one such as Grade, or noColumn.
 func (g *Gradebook) findColumn(c Column) (int, error) {
 	var found []int
@@ -193,7 +214,7 @@ func (g *Gradebook) findColumn(c Column) (int, error) {
 		}
 		return found[0], nil
 	case len(found) > 1 && c.Only:
-		return 0, fmt.Errorf("several columns could hold the grade: %q; choose one with --column", g.headingsOf(found))
+		return 0, fmt.Errorf("%w: %q", errSeveralColumns, g.headingsOf(found))
 	case len(found) > 1:
 		return 0, fmt.Errorf("several columns could hold %s: %q; keep only one", c.Names[0], g.headingsOf(found))
 	case c.Heading != "":

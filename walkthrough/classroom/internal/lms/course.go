@@ -2,6 +2,7 @@ package lms
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -57,6 +58,9 @@ func (g *Gradebook) place(columns []Column) (places []int, skipped []error, err 
 	skipped = make([]error, len(columns))
 	for i, c := range columns {
 		places[i], skipped[i] = g.findColumn(c)
+		if errors.Is(skipped[i], errSeveralColumns) {
+			return nil, nil, fmt.Errorf("%w; enter one of them under Column", skipped[i])
+		}
 		if skipped[i] != nil && c.Only {
 			return nil, nil, skipped[i]
 		}

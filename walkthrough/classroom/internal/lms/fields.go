@@ -40,6 +40,8 @@ type layout struct {
 	nameMayBeFull bool
 	// nameIsFull means that the heading says that it does.
 	nameIsFull bool
+	// mostNamesAreFull means that most rows say so.
+	mostNamesAreFull bool
 }
 
 // findLayout reads the layout from the headings.
@@ -144,9 +146,34 @@ func (l *layout) personIn(r row) (Person, map[Field]int) {
 	return p, sources
 }
 
-// isComplete reports whether a name needs no last name after it. "Ada Lovelace" includes "Lovelace", but "Ali" is only
-// the first name of Ali Ali.
+// findFullNames decides for the whole column, because one row cannot show whether Anna Maria lacks the last name Maria.
+func (l *layout) findFullNames(rows []row) {
+	l.mostNamesAreFull = false
+	if !l.nameMayBeFull || l.columns[fieldName] == nil || l.columns[fieldLastName] == nil {
+		return
+	}
+	lead := 0
+	for _, r := range rows {
+		name := cleanValue(r, l.columns[fieldName][0])
+		last := cleanValue(r, l.columns[fieldLastName][0])
+		switch {
+		case name == "" || last == "":
+		case includesLastName(name, last):
+			lead++
+		default:
+			lead--
+		}
+	}
+	l.mostNamesAreFull = lead > 0
+}
+
+// isComplete reports whether a name needs no last name after it.
 func (l *layout) isComplete(name, last string) bool {
+	return name != "" && (l.nameIsFull || l.mostNamesAreFull && includesLastName(name, last))
+}
+
+// includesLastName is true for "Ada Lovelace" and "Lovelace", but "Ali" is only the first name of Ali Ali.
+func includesLastName(name, last string) bool {
 	words := func(text string) string {
 		parts := strings.Fields(strings.ReplaceAll(text, ",", " "))
 		for i := range parts {
@@ -154,8 +181,7 @@ func (l *layout) isComplete(name, last string) bool {
 		}
 		return " " + strings.Join(parts, " ") + " "
 	}
-	includesLast := words(name) != words(last) && strings.Contains(words(name), words(last))
-	return name != "" && (l.nameIsFull || l.nameMayBeFull && includesLast)
+	return words(name) != words(last) && strings.Contains(words(name), words(last))
 }
 
 // cleanValue returns a cell without what spreadsheets and Brightspace put around it.

@@ -29,6 +29,23 @@ func TestNameBesideASurname(t *testing.T) {
 	}
 }
 
+func TestTheColumnDecidesWhetherNamesAreFull(t *testing.T) {
+	for rows, want := range map[string]string{
+		"Anna Maria,Maria\nBo,Li\n":                  "Anna Maria Maria|Bo Li",
+		"Lee Ann,Lee\nBo,Li\nCy,Young\n":             "Lee Ann Lee|Bo Li|Cy Young",
+		"Anna Maria,Maria\nBo Li,Li\nCy,Young\nD,\n": "Anna Maria|Bo Li|Cy Young|D",
+	} {
+		people, err := ReadRoster([]byte("Name,Surname\n"+rows), "")
+		var names []string
+		for _, p := range people {
+			names = append(names, p.Name)
+		}
+		if got := strings.Join(names, "|"); got != want {
+			t.Errorf("%q: got %s, %v; want %s", rows, got, err, want)
+		}
+	}
+}
+
 // A class may have imported the same file when only the first names were kept.
 func TestGradebookWithASurnameMatchesEitherName(t *testing.T) {
 	for _, p := range []Person{
@@ -79,7 +96,7 @@ func TestChosenColumnsAreChecked(t *testing.T) {
 		{"Name,Contact\nA,555 0100\n", map[Field]int{fieldEmail: 2}, "not an email address"},
 		{"Name,Nickname\nA,a\nB,\n", map[Field]int{fieldName: 2}, "row 3 has no name"},
 		{"ID,Kto\n1,Zo\xeb\n", map[Field]int{fieldName: 2}, "not Unicode"},
-		{"Ada,a@x.org\nBo,b@x.org\n", map[Field]int{fieldName: 1}, "no column identifies"},
+		{"Ada,a@x.org\nBo,b@x.org\n", map[Field]int{fieldName: 1, fieldEmail: 2}, `[{Ada a@x.org  } {Bo b@x.org  }]`},
 		{"Name\nA\n", map[Field]int{fieldLogin: -1}, "no column -1"},
 	} {
 		var people []Person

@@ -21,6 +21,7 @@ type Gradebook struct {
 	students []*student
 	column   int
 	added    bool // the column is new
+	headless bool // see dropHeader
 }
 
 // Score is the result of one submission.
@@ -53,6 +54,9 @@ func Parse(raw []byte, column, assignment string, titles ...string) (*Gradebook,
 		return nil, err
 	}
 	place, err := g.findColumn(Column{Names: append([]string{assignment}, titles...), Only: true, Heading: column})
+	if errors.Is(err, errSeveralColumns) {
+		return g, fmt.Errorf("%w; choose one with --column", err)
+	}
 	if err == nil {
 		g.use(place, assignment)
 	}
@@ -78,7 +82,8 @@ var summary = lazyregexp.New(`(?i)^(totals?|average):?$`)
 
 func (g *Gradebook) readStudents() error {
 	g.students = nil
-	for i := g.header + 1; i < len(g.rows); i++ {
+	g.layout.findFullNames(g.rows[g.firstBelowHeader():])
+	for i := g.firstBelowHeader(); i < len(g.rows); i++ {
 		switch r, s := g.rows[i], g.studentAt(i); {
 		case slices.ContainsFunc(r.cells, func(cell string) bool { return fold(cell) == "pointspossible" }):
 			g.possible = i

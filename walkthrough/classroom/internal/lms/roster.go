@@ -73,16 +73,19 @@ type Roster struct {
 	g           *Gradebook
 	hasChoice   bool // the teacher chose the column of any field
 	chosenEmail bool
+	guessed     bool // no heading is known, so the header may be a student
 }
 
 // RosterColumns describes where a roster's fields come from. Rows and columns count from 1.
 type RosterColumns struct {
-	HeaderRow int      `json:"headerRow"`
+	HeaderRow int      `json:"headerRow"` // 0 if the file has no headings
 	Headings  []string `json:"headings"`
 	// Sources has the columns that gave any student a value, in order of preference.
 	Sources map[Field][]int `json:"sources"`
 	// Identifying is false until the teacher chooses a column, if no heading is known.
 	Identifying bool `json:"identifying"`
+	// Guessed means that only the teacher knows whether the file starts with headings or with a student.
+	Guessed bool `json:"guessed"`
 }
 
 // ReadRoster returns the students of a gradebook, whose headings say which column holds each field.
@@ -105,7 +108,8 @@ func OpenRoster(raw []byte, codePage string, chosen map[Field]int) (*Roster, err
 		return nil, err
 	}
 	g, err := findHeader(blank, text)
-	if errors.Is(err, errNoIdentity) {
+	unknown := errors.Is(err, errNoIdentity)
+	if unknown {
 		g, err = findUnknownHeader(blank, text)
 	}
 	if err != nil {
@@ -124,7 +128,16 @@ func OpenRoster(raw []byte, codePage string, chosen map[Field]int) (*Roster, err
 			g.roles[number-1] = account
 		}
 	}
-	return &Roster{g: g, hasChoice: len(chosen) > 0, chosenEmail: chosen[fieldEmail] > 0}, nil
+	r := &Roster{g: g, hasChoice: len(chosen) > 0, chosenEmail: chosen[fieldEmail] > 0}
+	r.guessed = unknown && !g.headless
+	return r, nil
+}
+
+// StartWithStudent says that the file has no headings. It changes nothing if one of them is known.
+func (r *Roster) StartWithStudent() {
+	if r.guessed && !r.g.headless {
+		r.g.dropHeader()
+	}
 }
 
 // codePages are the encodings that a teacher can choose.
@@ -150,7 +163,9 @@ func fromCodePage(text, name string) (string, error) {
 // Columns does not need valid rows.
 func (r *Roster) Columns() RosterColumns {
 	g := r.g
-	c := RosterColumns{HeaderRow: g.header + 1, Sources: map[Field][]int{}, Identifying: r.isIdentifying()}
+	c := RosterColumns{
+		HeaderRow: g.firstBelowHeader(), Sources: map[Field][]int{}, Identifying: r.isIdentifying(), Guessed: r.guessed,
+	}
 	for i := range g.roles {
 		c.Headings = append(c.Headings, g.rows[g.header].value(i))
 	}
@@ -238,7 +253,7 @@ func (r *Roster) checkRow(s *student) error {
 		namedAsEmail := r.chosenEmail || strings.Contains(fold(heading), "mail")
 		holdsEmail := namedAsEmail && slices.Contains(g.layout.columns[fieldEmail], i)
 		switch earlier := seen[fold(heading)]; {
-		case earlier != "" && earlier != value:
+		case earlier != "" && earlier != value && !g.headless:
 			return fmt.Errorf("has %q and %q in two columns named %q; delete one column", earlier, value, heading)
 		case holdsEmail && !email().MatchString(value) && !noValue().MatchString(value):
 			return fmt.Errorf("has %q in the column %q, which is not an email address", value, heading)

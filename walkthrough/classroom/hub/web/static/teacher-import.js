@@ -5,7 +5,7 @@ import { attempt, input, openForm } from './teacher-common.js';
 /**
  * @import { Member } from './teacher-common.js'
  * @typedef {{ headerRow: number, headings: string[], sources: Record<string, number[]>,
- *   identifying: boolean }} Columns
+ *   identifying: boolean, guessed: boolean }} Columns
  */
 
 const LABELS = { name: 'Name, or first name', lastName: 'Last name', email: 'Email', login: 'Login', number: 'ID' };
@@ -20,8 +20,10 @@ const OUTCOMES = {
 };
 
 const UNKNOWN_HEADINGS = 'Choose the column that has the names, and any others that you need.';
+const UNKNOWN_FIRST_ROW = 'Choose what the file starts with.';
 
 const dialog = byID('importing');
+const firstRow = byID('first-row', HTMLSelectElement);
 
 /** @type {Map<string, string>} The column that the teacher chose for a field. Columns count from 1, and 0 is none. */
 const chosen = new Map();
@@ -30,6 +32,7 @@ let previews = 0;
 /** @type {(route: string, ...extra: [string, string][]) => Promise<any>} */
 function sendRoster(route, ...extra) {
   const query = new URLSearchParams([['encoding', byID('encoding', HTMLSelectElement).value], ...chosen, ...extra]);
+  query.set('firstRow', firstRow.value);
   return call(`teacher/${route}?${query}`, input('roster-file').files?.[0] ?? new Blob());
 }
 
@@ -37,12 +40,15 @@ function sendRoster(route, ...extra) {
 function columnLabel(headings, column) {
   const heading = headings[column - 1];
   const unique = heading && headings.indexOf(heading) === headings.lastIndexOf(heading);
-  return unique ? heading : `${heading} (column ${column})`.trim();
+  if (!heading) return `Column ${column}`;
+  return unique ? heading : `${heading} (column ${column})`;
 }
 
 /** @param {Columns} columns */
-function showColumns({ headerRow, headings, sources }) {
-  show(byID('header-row'), `Columns, from the headings in row ${headerRow}`);
+function showColumns({ headerRow, headings, sources, guessed }) {
+  show(byID('header-row'), headerRow ? `Columns, from the headings in row ${headerRow}` : 'Columns, without headings');
+  byID('first-row-choice').hidden = !guessed;
+  firstRow.required = guessed;
   for (const field of Object.keys(LABELS)) {
     const used = sources[field] ?? [];
     const options = headings.map((_, i) => new Option(columnLabel(headings, i + 1), String(i + 1)));
@@ -78,6 +84,7 @@ async function preview() {
     if (current !== previews) return;
     showColumns(columns);
     if (!columns.identifying) return show(byID('plan'), make('p', {}, UNKNOWN_HEADINGS));
+    if (firstRow.validity.valueMissing) return show(byID('plan'), make('p', {}, UNKNOWN_FIRST_ROW));
     const plan = await sendRoster('roster', ['preview', '']);
     if (current === previews) showPlan(plan);
   } catch (error) {
@@ -87,6 +94,8 @@ async function preview() {
 
 function forgetFile() {
   chosen.clear();
+  firstRow.value = '';
+  firstRow.required = false;
   byID('roster-columns').hidden = true;
   show(byID('plan'));
 }
@@ -100,7 +109,9 @@ for (const [field, label] of Object.entries(LABELS)) {
   };
   byID('column-menus').append(make('label', {}, label, menu));
 }
-byID('encoding').onchange = () => attempt(dialog, preview);
+byID('encoding').onchange = firstRow.onchange = () => attempt(dialog, preview);
+// Choosing the same file again is no change, although its rows may have been corrected.
+byID('roster-file').oncancel = () => input('roster-file').value && attempt(dialog, preview);
 byID('roster-file').onchange = () => {
   forgetFile();
   attempt(dialog, preview);
