@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -253,17 +254,23 @@ func (s *semester) verify() {
 	s.t.Helper()
 	for _, c := range s.candidates {
 		var got struct {
-			Points, Maximum     int
+			Points, Maximum     float64
 			Collecting, Grading bool
 			Changes             []change
 			Recovery            struct{ Times int }
 		}
 		eventually(s.t, "the grade to settle", func() (bool, any) {
 			check(s.t, json.Unmarshal([]byte(s.teacher.must(c.route("grade"), nil)), &got))
-			return !got.Collecting && !got.Grading, got
+			converted := got.Maximum != 100 // an override is, once the hub has graded the lab's setup
+			return !got.Collecting && !got.Grading && converted, got
 		})
 		want := c.history[len(c.history)-1]
-		sameScore := got.Points == want.Points && got.Maximum == want.Maximum
+		maximum := float64(want.Maximum)
+		if want.Maximum == 100 {
+			maximum = float64(quizTasks * c.worth)
+		}
+		sameProportion := math.Abs(got.Points*float64(want.Maximum)-float64(want.Points)*maximum) < 0.01
+		sameScore := sameProportion && got.Maximum == maximum
 		if !sameScore || !slices.Equal(got.Changes, c.history) || got.Recovery.Times != c.crashes {
 			s.t.Fatalf("%s: got %+v\nwant the changes %+v and %d crashes", c.lab, got, c.history, c.crashes)
 		}

@@ -21,7 +21,7 @@ func session(t *testing.T, command Config, use func(*course)) {
 	command.Log = new(strings.Builder)
 	command.URL = &url.URL{Scheme: "https", Host: "example.org"}
 	command.Clock = func() time.Time { return time.Date(2030, 3, 1, 10, 30, 0, 0, time.UTC) }
-	h, err := open(t.Context(), command)
+	h, err := openWithoutEngine(t.Context(), command)
 	check(t, err)
 	defer func() { check(t, h.db.Close()) }()
 	check(t, h.assignWaiting())
@@ -173,7 +173,7 @@ func TestClashOfNamesIsRejected(t *testing.T) {
 		"1/week and 2/week would both be":  {pods, services},
 		`2/week would replace "Lab: Pods"`: {"lesson-2", services},
 	} {
-		_, err := open(t.Context(), Config{File: "class.db", Assign: arguments, Log: io.Discard})
+		_, err := openWithoutEngine(t.Context(), Config{File: "class.db", Assign: arguments, Log: io.Discard})
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%v: got %v, want %s", arguments, err, want)
 		}

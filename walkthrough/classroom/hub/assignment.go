@@ -2,6 +2,7 @@ package hub
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -35,6 +36,7 @@ type assignment struct {
 	exercise    exercise.Exercise
 	files       fileSums // of Source
 	checksum    string   // of files
+	labVersion  string   // changes with the files; empty unless it is a lab
 	earlierText string   // see edition.go
 }
 
@@ -140,6 +142,9 @@ func (a *assignment) prepare(ctx context.Context) error {
 	a.setTitle(e)
 	if a.grader, err = e.Grader(); err != nil {
 		return err
+	}
+	if e.Traits().ManualSubmit {
+		a.labVersion = fmt.Sprintf("%s %.16x", e.Edition().Text, sha256.Sum256(a.Source))
 	}
 	if a.Source == nil {
 		return nil

@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -74,7 +75,7 @@ func TestRenamedClassKeepsItsContainersBesideItsBackup(t *testing.T) {
 			check(t, os.Rename(c.File, filepath.Join(aside, "class.db")))
 			check(t, os.WriteFile(c.File, []byte(backup), 0o600))
 			if isOpened {
-				restored, err := open(t.Context(), c.Config)
+				restored, err := openWithoutEngine(t.Context(), c.Config)
 				check(t, err)
 				defer func() { check(t, restored.db.Close()) }()
 			}
@@ -86,4 +87,20 @@ func TestRenamedClassKeepsItsContainersBesideItsBackup(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestRestoreIsNoLostContainer(t *testing.T) {
+	c := newCourse(t).skipMarks()
+	check(t, c.db.Work.SetContainer(c.ada.ID, "running"))
+	t.Chdir(t.TempDir())
+	check(t, os.WriteFile("class.db", []byte(c.must("GET backup", "")), 0o600))
+	session(t, Config{}, func(restored *course) {
+		ada := restored.student(1)
+		expect(t, restored.as(ada, "GET /api/view", ""), 200, `"times":1,"backup":true`)
+		if left := restored.containers(); left != nil {
+			t.Errorf("the backup claims the containers %q", left)
+		}
+		check(t, restored.abandon(ada, interrupted, errors.New("it crashed")))
+		expect(t, restored.as(ada, "GET /api/view", ""), 200, `"times":2,"backup":false`)
+	})
 }

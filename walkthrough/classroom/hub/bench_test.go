@@ -16,7 +16,7 @@ import (
 
 // finishedSemester returns a class in which everyone has a graded submission for everything, and its gradebook.
 func finishedSemester(b *testing.B, students int) (h *hub, gradebook string) {
-	h, err := open(b.Context(), Config{
+	h, err := openWithoutEngine(b.Context(), Config{
 		File: filepath.Join(b.TempDir(), "class.db"), Log: io.Discard, URL: &url.URL{Scheme: "https", Host: "a"},
 		Schedule: "semester", Start: "2020-09-07", TimeZone: "Europe/Berlin",
 	})

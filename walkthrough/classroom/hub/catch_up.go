@@ -17,13 +17,28 @@ func requestedUntil(r *http.Request) (int64, error) {
 	return classdb.ParseLocalTime(e.Until, e.TimeZone)
 }
 
-// extendAll keeps all assignments but exams open for a student until a time. It returns how many it extended.
-func (h *hub) extendAll(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
-	until, err := requestedUntil(r)
+func (h *hub) serveExtensions(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
+	var all classdb.Extensions
+	for _, a := range h.graded() {
+		all.Add(&a.Assignment, h.recordOf(s, a.ID), h.now())
+	}
+	return all, nil
+}
+
+// extendAll replaces or withdraws the student's general extension, and returns the extensions that they then have.
+func (h *hub) extendAll(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
+	form, err := decode[struct {
+		Until, TimeZone string
+		ReplacesOwn     bool
+	}](r)
 	if err != nil {
 		return nil, err
 	}
-	if until <= h.now() {
+	e := classdb.GeneralExtension{ReplacesOwn: form.ReplacesOwn}
+	if e.Until, err = classdb.ParseLocalTime(form.Until, form.TimeZone); err != nil {
+		return nil, err
+	}
+	if e.Until != 0 && e.Until <= h.now() {
 		return nil, errors.New("the extension must end in the future")
 	}
 	h.recording.Lock()
@@ -31,14 +46,17 @@ func (h *hub) extendAll(_ http.ResponseWriter, r *http.Request, s *student) (any
 	var changed []classdb.Record
 	for _, a := range h.graded() {
 		before := h.recordOf(s, a.ID)
-		if after := a.ExtendedTo(before, until); after != before && !a.Exam {
+		if after := e.Apply(&a.Assignment, before, h.now()); after != before {
 			changed = append(changed, after)
 		}
 	}
 	if err := h.db.Grades.Put("", changed...); err != nil {
 		return nil, err
 	}
-	return len(changed), h.loadRecords(s)
+	if err := h.loadRecords(s); err != nil {
+		return nil, err
+	}
+	return h.serveExtensions(w, r, s)
 }
 
 // grantAttempt lets a student start an exam again, with a new cluster and the full time. The interrupted attempt is

@@ -16,11 +16,15 @@ const (
 	lastRetry  = 30 * time.Minute
 )
 
-// failure is why a student's work has not been collected yet.
+// failure is why a student's work has not been collected yet, or a maximum is unknown.
 type failure struct {
 	reason string
 	at     time.Time
 	wait   time.Duration // until the next try
+}
+
+func (f failure) next(err error) failure {
+	return failure{err.Error(), time.Now(), min(max(2*f.wait, firstRetry), lastRetry)}
 }
 
 // collectDue collects each assignment that has closed for the student.
@@ -34,7 +38,7 @@ func (h *hub) collectDue(s *student) {
 		var next failure
 		if err := h.collect(s, a); err != nil && h.ctx.Err() == nil {
 			h.log.Printf("collect %s %s from %s: %v", a.Kind, a.Name, h.nameOf(s), err)
-			next = failure{err.Error(), time.Now(), min(max(2*last.wait, firstRetry), lastRetry)}
+			next = last.next(err)
 		}
 		h.update(s, func() { s.failures[a.ID] = next })
 	}

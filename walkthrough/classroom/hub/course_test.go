@@ -47,7 +47,7 @@ func newCourse(t *testing.T) *course {
 	check(t, os.WriteFile(path, gunzip(t, packed), 0o600))
 	c := &course{t: t}
 	c.setTime("2030-03-01T12:00")
-	c.hub, err = open(t.Context(), Config{
+	c.hub, err = openWithoutEngine(t.Context(), Config{
 		File: path, MaxStudents: 6, Log: io.Discard, URL: &url.URL{Scheme: "https", Host: "example.org", Path: "/k8s/"},
 		Clock: func() time.Time { return time.Unix(c.clock.Load(), 0) },
 	})

@@ -19,7 +19,7 @@ func TestDamageIsReported(t *testing.T) {
 	start := func(content []byte) (report string) {
 		check(t, os.WriteFile("class.db", content, 0o600))
 		var log strings.Builder
-		h, err := open(t.Context(), Config{File: "class.db", Log: &log, URL: &url.URL{}})
+		h, err := openWithoutEngine(t.Context(), Config{File: "class.db", Log: &log, URL: &url.URL{}})
 		if err == nil {
 			check(t, h.db.Close())
 		}

@@ -29,7 +29,7 @@ func TestFirstTextIsAcceptedWhileOnlyProseDiffers(t *testing.T) {
 	first, err := lesson.Open("week")
 	check(t, err)
 	earlierText := func(assign ...string) string {
-		h, err := open(t.Context(), Config{File: "class.db", Assign: assign, Log: io.Discard})
+		h, err := openWithoutEngine(t.Context(), Config{File: "class.db", Assign: assign, Log: io.Discard})
 		check(t, err)
 		check(t, h.db.Close())
 		return h.assignments[1].earlierText
@@ -56,7 +56,7 @@ func TestTeacherIsWarnedOfARestart(t *testing.T) {
 	t.Chdir(t.TempDir())
 	check(t, lesson.Create("week"))
 	var log strings.Builder
-	h, err := open(t.Context(), Config{File: "class.db", Assign: []string{"week"}, Log: &log})
+	h, err := openWithoutEngine(t.Context(), Config{File: "class.db", Assign: []string{"week"}, Log: &log})
 	check(t, err)
 	defer func() { check(t, h.db.Close()) }()
 	check(t, os.WriteFile(filepath.Join("week", ".README.md.swp"), nil, 0o600))

@@ -19,6 +19,7 @@ import (
 
 // settledGrades returns everyone's grades for some assignments, unless one is about to change.
 func (h *hub) settledGrades(assignments ...*assignment) ([]classdb.Grade, error) {
+	h.awaitMaxima(assignments)
 	grades, err := h.grades(assignments, h.everyone()...)
 	if slices.ContainsFunc(grades, func(g classdb.Grade) bool { return g.Collecting || g.Grading }) {
 		return nil, problem{http.StatusConflict, "a submission is still being graded or collected; try again in a moment"}

@@ -31,10 +31,7 @@ func (h *hub) newGradebook(r *http.Request, assignments ...*assignment) (*gradeb
 func (b *gradebook) add(column lms.Column, assignments ...*assignment) {
 	var all []classdb.Scores
 	for _, a := range assignments {
-		grades := b.grades[a.ID]
-		all = append(all, classdb.Scores{
-			Assignment: &a.Assignment, Heading: a.grader.Name, Maximum: a.fullMarks(grades), Grades: grades,
-		})
+		all = append(all, classdb.Scores{Assignment: &a.Assignment, Heading: a.grader.Name, Grades: b.grades[a.ID]})
 	}
 	b.Add(column, all...)
 }
@@ -85,20 +82,6 @@ func (h *hub) serveCourseGradebook(_ http.ResponseWriter, r *http.Request) (any,
 func (a *assignment) headings() []string {
 	_, withoutKind, _ := strings.Cut(a.Title, ": ")
 	return []string{a.grader.Name, a.Title, cmp.Or(withoutKind, a.Title)}
-}
-
-// fullMarks returns what the assignment is worth according to the grader, or else to the teacher's scores.
-// It returns 0 for a lab without any score, because a lab's points are a result of its query.
-func (a *assignment) fullMarks(grades []classdb.Grade) float64 {
-	var automatic, manual, usual float64
-	for _, g := range grades {
-		automatic = max(automatic, g.Counted.Maximum)
-		manual = max(manual, g.Record.Maximum)
-	}
-	if !a.exercise.Traits().ManualSubmit { // it is either solved or not
-		usual = 1
-	}
-	return cmp.Or(automatic, manual, usual)
 }
 
 // filledGradebook is a copy of an exported gradebook with the scores, and a report on what was not entered.

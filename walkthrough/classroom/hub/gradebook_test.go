@@ -37,7 +37,7 @@ func TestAmbiguousColumnStopsNoOther(t *testing.T) {
 	c.must("POST assignments/3/students/1/override", `{"points": 1, "maximum": 1}`)
 	const book = "Name,rollout (1),rollout (2),lesson-2\nAda,,,%s\n"
 	c.expectFilled("gradebook", fmt.Sprintf(book, ""), fmt.Sprintf(book, "1"), "several columns could hold rollout")
-	c.rejects("POST assignments/2/gradebook", fmt.Sprintf(book, ""), "several columns")
+	c.rejects("POST assignments/2/gradebook", fmt.Sprintf(book, ""), "; enter one of them under Column")
 }
 
 func TestRemovedExerciseGetsNoZeros(t *testing.T) {
@@ -78,11 +78,13 @@ func TestExcusedWeekIsReportedAsItIsFilled(t *testing.T) {
 	c.must("POST assignments/3/students/1/override", `{"excused": true}`)
 	c.must("POST assignments/3/students/2/override", `{"excused": true}`)
 	const route, book, filled = "gradebook?by=week", "Name\nAda\nGrace\n", "Name,Week 1\nAda,%s\nGrace,\n"
-	c.expectFilled(route, book, fmt.Sprintf(filled, "1"), "Ada is excused from lesson-2; that week's total has only")
+	c.must("POST assignments/4/students/1/override", `{"points": 19, "maximum": 40}`)
+	c.expectFilled(route, book, fmt.Sprintf(filled, "11"), "Ada is excused from lesson-2; that week's total is scaled")
+	c.expectFilled(route, book, fmt.Sprintf(filled, "11"), "Grace is excused from lesson-2; that cell is unchanged")
 
-	c.must("POST assignments/4/students/1/override", `{"points": 1, "maximum": 3}`)
-	c.expectFilled(route, book, fmt.Sprintf(filled, "2.5"), "Ada is excused from lesson-2; that week's total is scaled")
-	c.expectFilled(route, book, fmt.Sprintf(filled, "2.5"), "Grace is excused from lesson-2; that cell is unchanged")
+	c.must("POST assignments/4/students/1/override", `{}`)
+	c.must(loadLine, "weeks: [{title: Pods, exercises: [1, 2, detective]}]") // whose maximum stays unknown here
+	c.expectFilled(route, book, fmt.Sprintf(filled, "1"), "Ada is excused from lesson-2; that week's total has only")
 }
 
 func TestGradebookInventsNoScore(t *testing.T) {
@@ -95,8 +97,6 @@ func TestGradebookInventsNoScore(t *testing.T) {
 	c.must("POST assignments/2/students/1/override", `{"points": 1, "maximum": 1}`)
 	const book = "Name,Week 1: Pods,Grade\nPoints Possible,42,\nAda,%s,\nGrace,,\nEdsger,7,\nAlan,%s,\n"
 	empty := fmt.Sprintf(book, "", "")
-	c.expectFilled("gradebook?by=week&zeros", empty, empty, "unknown until someone has a score for rollout")
-
 	c.must("POST assignments/3/students/1/override", `{"points": 15, "maximum": 20}`)
 	check(t, c.store(2, 3, []byte("damaged"), false))
 	check(t, c.gradePending())

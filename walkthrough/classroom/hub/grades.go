@@ -14,6 +14,7 @@ func (h *hub) grades(assignments []*assignment, students ...*student) ([]classdb
 		for _, a := range assignments {
 			for _, s := range students {
 				g := classdb.NewGrade(&a.Assignment, s.ID, s.person(), s.records[a.ID], s.failures[a.ID].reason, now)
+				g.Worth = h.maximumOf(a).Points
 				grades = append(grades, g)
 			}
 		}

@@ -131,7 +131,7 @@ func TestOverridesReachEveryExport(t *testing.T) {
 	c.must("POST students/2/edit", `{"name": "=1+1", "email": "g2@example.org"}`)
 	for _, path := range []string{"grades.csv", "assignments/2/grades.csv"} {
 		c.exports(path, "'=1+1", map[string]string{
-			"points": "3", "maximum": "4", "automatic points": "", "comment": "'=oral", "graded by": "Teacher",
+			"points": "15", "maximum": "20", "automatic points": "", "comment": "'=oral", "graded by": "Teacher",
 			"not graded because": "",
 		})
 	}
@@ -150,7 +150,7 @@ func TestAStaleEditKeepsAColleaguesOverride(t *testing.T) {
 	const override = "POST assignments/2/students/2/override"
 	c.must(override, `{"points": 3, "maximum": 4, "replaces": {}}`)
 	c.rejects(override, `{"comment": "Good", "replaces": {}}`, "Teacher has changed this score")
-	c.exports("grades.csv", "Grace", map[string]string{"points": "3", "comment": ""})
+	c.exports("grades.csv", "Grace", map[string]string{"points": "15", "comment": ""})
 
 	c.must(override, `{"comment": "Good", "replaces": {"points": 3, "maximum": 4, "gradedBy": "Teacher"}}`)
 	c.exports("grades.csv", "Grace", map[string]string{"points": "", "comment": "Good"})

@@ -79,16 +79,20 @@ type hub struct {
 	histories  histories
 	workers    sync.WaitGroup
 
+	measuring  sync.Mutex                         // held while a maximum is being found
+	gradeSetup func(*assignment) (float64, error) // returns a lab's maximum; tests without an engine replace it
+
 	// The order of locking is roster, a student's life, recording, mu.
 	roster    sync.Mutex // serializes changes to people, keys and assignments
 	recording sync.Mutex // held from writing a record, assignment or request for help until memory has it too
 
 	mu          sync.Mutex // guards the fields below, and most of each student's
 	enrolling   bool
-	outage      string        // names the engines that do not respond
-	assignments []*assignment // in the order of their IDs; an element is replaced, never changed
-	weeks       []week        // of the schedule; replaced, never changed
-	students    []*student    // without the removed ones
+	outage      string            // names the engines that do not respond
+	assignments []*assignment     // in the order of their IDs; an element is replaced, never changed
+	weeks       []week            // of the schedule; replaced, never changed
+	maxima      map[int64]maximum // by assignment
+	students    []*student        // without the removed ones
 }
 
 var errShuttingDown = problem{http.StatusServiceUnavailable, "the class is shutting down"}
@@ -125,15 +129,11 @@ func Serve(ctx context.Context, c Config) (err error) {
 	h.ctx, cancel = context.WithCancel(ctx)
 	h.workers.Go(h.runGrader)
 	h.workers.Go(h.watchEngines)
+	h.workers.Go(h.watchMaxima)
 	for _, s := range h.students {
 		h.workers.Go(func() { h.tend(s) })
 	}
-	server := &http.Server{
-		Handler: h.routes(), TLSConfig: c.TLS, ErrorLog: log.New(io.Discard, "", 0),
-		BaseContext:    func(net.Listener) context.Context { return h.ctx },
-		ConnContext:    signin.WithConnection,
-		MaxHeaderBytes: 32 << 10, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
-	}
+	server := h.newServer()
 	context.AfterFunc(h.ctx, func() { _ = server.Close() })
 	if c.TLS != nil {
 		err = server.ServeTLS(c.Listener, "", "")
@@ -145,6 +145,20 @@ func Serve(ctx context.Context, c Config) (err error) {
 		err = nil
 	}
 	return errors.Join(err, h.shutDown())
+}
+
+// idleConnections outlasts the two minutes for which Caddy reuses a connection. A proxy cannot repeat a POST that it
+// sent on one that the hub was closing.
+const idleConnections = 3 * time.Minute
+
+func (h *hub) newServer() *http.Server {
+	return &http.Server{
+		Handler: h.routes(), TLSConfig: h.TLS, ErrorLog: log.New(io.Discard, "", 0),
+		BaseContext:    func(net.Listener) context.Context { return h.ctx },
+		ConnContext:    signin.WithConnection,
+		MaxHeaderBytes: 32 << 10, ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute,
+		IdleTimeout: idleConnections,
+	}
 }
 
 // open loads the class from its file, and adds the configured assignments, except for exams and the schedule.
@@ -164,13 +178,17 @@ func open(ctx context.Context, c Config) (*hub, error) {
 	h := &hub{
 		Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0),
 		starting: make(chan struct{}, 4), collecting: make(chan struct{}, 8), ungraded: make(chan struct{}, 1),
-		timetable: timetable,
+		timetable: timetable, maxima: map[int64]maximum{},
 	}
+	h.gradeSetup = h.gradeSetupInContainer
 	if h.db, err = classdb.Open(path, h.now); err != nil {
 		return nil, classdb.ExplainDamage(c.File, err)
 	}
-	if err = errors.Join(h.loadAssignments(), h.loadStudents(), h.loadWeeks()); err == nil {
+	if err = errors.Join(h.loadAssignments(), h.loadMaxima(), h.loadWeeks()); err == nil {
 		err = h.loadClass(path)
+	}
+	if err == nil { // only now, because a backup gives up its containers
+		err = h.loadStudents()
 	}
 	if err == nil {
 		err = h.assignArguments(append(requests, h.scheduledSources()...))

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
@@ -36,7 +37,7 @@ func check(t testing.TB, err error) {
 
 func newHub(t *testing.T, assign ...string) *hub {
 	ctx, cancel := context.WithCancel(t.Context())
-	h, err := open(ctx, Config{
+	h, err := openWithoutEngine(ctx, Config{
 		File: filepath.Join(t.TempDir(), "class.db"), Assign: assign, MaxStudents: 2, Log: io.Discard, Proxied: true,
 		URL: &url.URL{Scheme: "https", Host: "class.example.org", Path: "/"},
 	})
@@ -250,4 +251,11 @@ func TestLessonIsAssignedFromATarFile(t *testing.T) {
 	}
 	_, err = zip.NewReader(bytes.NewReader(a.handout), int64(len(a.handout)))
 	check(t, err)
+}
+
+func TestIdleConnectionsOutlastCaddys(t *testing.T) {
+	const caddy = 2 * time.Minute
+	if idle := newHub(t).newServer().IdleTimeout; idle <= caddy {
+		t.Errorf("the hub closes them after %s", idle)
+	}
 }

@@ -98,8 +98,12 @@ type overview struct {
 	Outage      string               `json:"outage"`
 	Strangers   []string             `json:"strangers"`
 
-	Groups []group           `json:"groups"`
-	Worth  map[int64]float64 `json:"worth"` // by assignment; see fullMarks
+	Groups []group `json:"groups"`
+
+	// By assignment.
+	Worth   map[int64]float64 `json:"worth"`   // 0 if it is unknown
+	Unknown map[int64]string  `json:"unknown"` // why, unless it is still being found
+	Planned map[int64]*slot   `json:"planned"` // the schedule's dates
 }
 
 func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
@@ -128,10 +132,7 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	o.Groups = h.groups(o.Assignments[1:])
-	o.Worth = map[int64]float64{}
-	for id, own := range byAssignment(grades) {
-		o.Worth[id] = h.assignment(id).fullMarks(own)
-	}
+	h.describeAssignments(&o)
 	for _, g := range grades {
 		if g.HasEntry() {
 			o.Scores = append(o.Scores, g)
@@ -145,4 +146,24 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 	o.Roster, err = h.db.People.Members()
 	o.Strangers = h.gate.Strangers.Unknown(o.Roster, h.gate.Proxy.User(r))
 	return o, err
+}
+
+func (h *hub) describeAssignments(o *overview) {
+	o.Worth = map[int64]float64{}
+	o.Unknown = map[int64]string{}
+	o.Planned = map[int64]*slot{}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, a := range o.Assignments[1:] {
+		m := h.maximumOf(a)
+		o.Worth[a.ID] = m.Points
+		if m.failure.reason != "" {
+			o.Unknown[a.ID] = m.failure.reason
+		}
+	}
+	for _, w := range h.weeks {
+		for _, s := range w.Slots {
+			o.Planned[s.Assignment] = s
+		}
+	}
 }

@@ -16,6 +16,7 @@ func (h *hub) loadRecords(s *student) error {
 		return err
 	}
 	h.update(s, func() {
+		clear(s.records)
 		for _, r := range all {
 			s.records[r.Assignment] = r
 		}
@@ -75,6 +76,23 @@ func (h *hub) markStarted(s *student, assignment int64) error {
 
 func (h *hub) extend(s *student, a *assignment, e classdb.Extension) error {
 	return h.editRecord("", s, a.ID, func(r classdb.Record) (classdb.Record, error) { return a.Extend(r, e, h.now()) })
+}
+
+// gradeForm is a new override, and an extension if the same form changed that too.
+type gradeForm struct {
+	classdb.OverrideEdit
+	Extension *classdb.Extension `json:"extension"`
+}
+
+// setOverride stores all of the form or nothing.
+func (h *hub) setOverride(s *student, a *assignment, form gradeForm) error {
+	return h.editRecord(form.GradedBy, s, a.ID, func(r classdb.Record) (classdb.Record, error) {
+		r, err := form.Apply(r)
+		if err != nil || form.Extension == nil {
+			return r, err
+		}
+		return a.Extend(r, *form.Extension, h.now())
+	})
 }
 
 // recordAids stores those that are new.

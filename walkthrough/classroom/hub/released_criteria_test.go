@@ -2,6 +2,7 @@ package hub
 
 import (
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -28,6 +29,15 @@ func TestReleasedClassWithCriteriaOpensWhole(t *testing.T) {
 		check(t, c.db.SQLForTests().Get(&home, `SELECT home FROM work WHERE student = 1 AND assignment = 2`))
 		if notes := untar(t, gunzip(t, home))["web-ada/notes"]; string(notes) != "stored note\n" {
 			t.Errorf("Ada's notes are %q", notes)
+		}
+
+		// That binary stored an override with the maximum that the teacher entered.
+		c.db.SQLForTests().MustExec(`UPDATE record SET points = 90, maximum = 100 WHERE student = 2 AND assignment = 3`)
+	})
+	session(t, Config{}, func(c *course) {
+		want := strings.Replace(string(exported), "Zoë,lesson-2,1,1,", "Zoë,lesson-2,0.9,1,", 1)
+		if got := c.must("GET grades.csv", ""); got != want {
+			t.Errorf("with 90 of 100 points, the export is:\n%swant:\n%s", got, want)
 		}
 	})
 }

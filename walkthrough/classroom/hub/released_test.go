@@ -33,7 +33,8 @@ func TestReleasedClassOpens(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "class.db")
 	check(t, os.WriteFile(path, gunzip(t, packed), 0o600))
 	ctx, cancel := context.WithCancel(t.Context())
-	h, err := open(ctx, Config{File: path, MaxStudents: 9, Log: io.Discard, URL: &url.URL{Scheme: "https", Host: "a"}})
+	h, err := openWithoutEngine(ctx,
+		Config{File: path, MaxStudents: 9, Log: io.Discard, URL: &url.URL{Scheme: "https", Host: "a"}})
 	check(t, err)
 	t.Cleanup(func() {
 		cancel()

@@ -62,6 +62,7 @@ func (h *hub) addHelpRoutes(routes staffRoutes) {
 func (h *hub) addGradeRoutes(routes staffRoutes) {
 	routes.add("GET", "grades.csv", h.exportAll)
 	routes.add("POST", "gradebook", h.serveCourseGradebook)
+	routes.forStudent("GET", "extension", h.serveExtensions)
 	routes.forStudent("POST", "extension", h.extendAll)
 	routes.forGrade("POST", "attempt", h.grantAttempt)
 	routes.forAssignment("GET", "grades.csv", h.exportAssignment)
@@ -83,7 +84,7 @@ func (h *hub) addGradeRoutes(routes staffRoutes) {
 		return nil, h.extend(s, a, e)
 	})
 	routes.forGrade("POST", "override", func(r *http.Request, s *student, a *assignment) (any, error) {
-		o, err := decode[classdb.OverrideEdit](r)
+		o, err := decode[gradeForm](r)
 		if err != nil {
 			return nil, err
 		}
@@ -92,7 +93,7 @@ func (h *hub) addGradeRoutes(routes staffRoutes) {
 			return nil, errNotStaff
 		}
 		o.GradedBy = who.Name
-		return nil, h.editRecord(who.Name, s, a.ID, o.Apply)
+		return nil, h.setOverride(s, a, o)
 	})
 }
 
@@ -124,6 +125,12 @@ type preview struct {
 	Twin     *assignment `json:"twin"`     // has its title; may be nil
 }
 
+// assigned is the response once the teacher has confirmed.
+type assigned struct {
+	ID      int64  `json:"id"`
+	Warning string `json:"warning,omitempty"`
+}
+
 func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error) {
 	a, err := requestedAssignment(r)
 	if err != nil {
@@ -142,10 +149,7 @@ func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	warning, err := h.assign(request)
-	if warning == "" {
-		return nil, err
-	}
-	return map[string]string{"warning": warning}, err
+	return assigned{a.ID, warning}, err
 }
 
 // requestedAssignment returns the archive in the body, or else built-in work. It reads no file of this machine.

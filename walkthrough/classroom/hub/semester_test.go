@@ -16,7 +16,7 @@ import (
 	"kuberow/walkthrough/classroom/lab"
 )
 
-var seeds = flag.Uint64("seeds", 2, "number of semesters that TestSemesterEqualsItsLedger plays")
+var seeds = flag.Uint64("seeds", 2, "number of seeds of TestSemesterEqualsItsLedger and TestOneStudentsGradeIsTheirs")
 
 // ledger is the test's own account of a semester. It counts in days, where the hub has times. Work opens at the start
 // of a day in New York, and is due at the end of one. The clocks go forward on day 13.
@@ -203,9 +203,10 @@ func (l *ledger) extendAll(student int64) {
 	l.must(fmt.Sprintf("POST students/%d/extension", student),
 		`{"timeZone": "America/New_York", "until": "`+dateOf(until)+`T23:58"}`)
 	for _, one := range l.tasks {
+		p := classdb.Pair{Student: student, Assignment: one.id}
+		delete(l.extended, p)
 		if one.due < until {
-			p := classdb.Pair{Student: student, Assignment: one.id}
-			l.extended[p] = max(l.extended[p], until)
+			l.extended[p] = until
 		}
 	}
 }
@@ -288,9 +289,6 @@ func (l *ledger) cell(student int64, tasks []*task) string {
 	}
 	if own == 0 || !submitted && open {
 		return ""
-	}
-	if slices.ContainsFunc(tasks, func(one *task) bool { return one.worth > 1 && !l.isScored(one) }) {
-		return fmt.Sprint(sum) // the lab's maximum is unknown
 	}
 	return fmt.Sprint(math.Round(float64(sum*whole)/float64(own)*1e4) / 1e4)
 }

@@ -17,6 +17,11 @@ func (h *hub) login(w http.ResponseWriter, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if form.Role == signin.Teacher {
+		if err := h.gate.CheckSwitch(r, form.Key); err != nil {
+			return nil, problem{http.StatusConflict, err.Error()}
+		}
+	}
 	s := h.studentWith(form.Key)
 	switch user := h.gate.Proxy.User(r); {
 	case form.Role == signin.Student && user != "" && form.Key == "":

@@ -2,6 +2,7 @@ package hub
 
 import (
 	"io"
+	"net/http/httptest"
 	"net/netip"
 	"os"
 	"testing"
@@ -26,7 +27,7 @@ var (
 		"POST assignments/2/students/1/extension", "POST assignments/2/students/1/retry",
 		"GET assignments/4/files.zip", "GET assignments/4/students/1/files.zip",
 		"POST gradebook", "POST students/1/extension", "POST assignments/2/students/1/attempt",
-		"GET students/1/replies", "POST students/1/replies",
+		"GET students/1/extension", "GET students/1/replies", "POST students/1/replies",
 	}
 )
 
@@ -106,7 +107,7 @@ func TestUserHeaderNeedsTheTrustedProxy(t *testing.T) {
 func TestOnlyAMovedClassKeepsItsContainers(t *testing.T) {
 	t.Chdir(t.TempDir())
 	load := func(file string, newKey bool) *hub {
-		h, err := open(t.Context(), Config{File: file, Log: io.Discard, NewTeacherKey: newKey})
+		h, err := openWithoutEngine(t.Context(), Config{File: file, Log: io.Discard, NewTeacherKey: newKey})
 		check(t, err)
 		h.db.SQLForTests().MustExec(
 			`REPLACE INTO student (name, key, assignment, container, active_at) VALUES ('A', 'k', 1, 'c', 0)`)
@@ -124,4 +125,20 @@ func TestOnlyAMovedClassKeepsItsContainers(t *testing.T) {
 	if load("a.db", false).id == first.id {
 		t.Error("a copy has the original's label")
 	}
+}
+
+func TestAssistantsLinkLeavesTheTeacherSignedIn(t *testing.T) {
+	c := newCourse(t)
+	c.must("POST assistants", `{"name": "Tess"}`)
+	tess := c.gate.Staff()[1].Key
+	open := func(link, signedIn string) *httptest.ResponseRecorder {
+		return c.send("POST /api/login", `{"role": "teacher", "key": "`+link+`"}`, c.cookie(signin.Teacher, signedIn)...)
+	}
+	w := open(tess, c.key())
+	expect(t, w, 409, "the assistant Tess")
+	if cookies := w.Result().Cookies(); len(cookies) > 0 {
+		t.Errorf("it sets %v", cookies)
+	}
+	expect(t, open(c.key(), tess), 200, "")
+	expect(t, open(tess, ""), 200, "")
 }

@@ -20,7 +20,7 @@ func TestStoredExerciseInUTF16WithoutBOMOpens(t *testing.T) {
 		for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
 			t.Chdir(t.TempDir())
 			check(t, create("week"))
-			h, err := open(t.Context(), Config{File: "class.db", Assign: []string{"week"}, Log: io.Discard})
+			h, err := openWithoutEngine(t.Context(), Config{File: "class.db", Assign: []string{"week"}, Log: io.Discard})
 			check(t, err)
 			before := h.assignments[slices.IndexFunc(h.assignments, isOwn)]
 			folder, err := archive.Read(t.Context(), "week.zip", before.Source, exercise.Markers()...)
@@ -37,7 +37,7 @@ func TestStoredExerciseInUTF16WithoutBOMOpens(t *testing.T) {
 			check(t, err)
 			check(t, h.db.Close())
 
-			h, err = open(t.Context(), Config{File: "class.db", Log: io.Discard})
+			h, err = openWithoutEngine(t.Context(), Config{File: "class.db", Log: io.Discard})
 			check(t, err)
 			after := h.assignments[slices.IndexFunc(h.assignments, isOwn)]
 			if after.Title != before.Title || after.exercise.Edition().Identity != before.exercise.Edition().Identity {

@@ -38,7 +38,7 @@ func (c *course) reopen(command Config) {
 		check(c.t, c.db.Close())
 	}
 	command.Log = new(strings.Builder)
-	h, err := open(c.t.Context(), command)
+	h, err := openWithoutEngine(c.t.Context(), command)
 	check(c.t, err)
 	c.hub = h
 	check(c.t, h.assignWaiting())

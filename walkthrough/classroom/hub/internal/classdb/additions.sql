@@ -124,3 +124,30 @@ CREATE TABLE IF NOT EXISTS help_reply (
   read     INTEGER NOT NULL DEFAULT 0 -- whether the student has marked it as read
 ) STRICT;
 CREATE INDEX IF NOT EXISTS help_reply_by_student ON help_reply (student, read); -- for each update of either page
+
+-- What a lab is worth: the points of all criteria when its untouched setup is graded.
+CREATE TABLE IF NOT EXISTS assignment_maximum (
+  assignment INTEGER PRIMARY KEY REFERENCES assignment,
+  version    TEXT NOT NULL, -- a checksum of the lab that was graded
+  points     REAL NOT NULL
+) STRICT;
+
+-- Rows of the table record whose extension was granted for all of the student's assignments at once, with the
+-- extension that they have without it.
+CREATE TABLE IF NOT EXISTS general_extension (
+  student         INTEGER NOT NULL,
+  assignment      INTEGER NOT NULL,
+  own_until       INTEGER NOT NULL,
+  own_after_close INTEGER NOT NULL,
+  PRIMARY KEY (student, assignment),
+  FOREIGN KEY (student, assignment) REFERENCES record ON DELETE CASCADE
+) STRICT;
+
+-- The recoveries that happened because the class was restored from a backup or a copy.
+CREATE TABLE IF NOT EXISTS backup_recovery (
+  student    INTEGER NOT NULL,
+  assignment INTEGER NOT NULL,
+  times      INTEGER NOT NULL, -- the value that work_recovery had then
+  PRIMARY KEY (student, assignment, times),
+  FOREIGN KEY (student, assignment) REFERENCES work_recovery ON DELETE CASCADE
+) STRICT;

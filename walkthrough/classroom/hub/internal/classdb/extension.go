@@ -36,6 +36,9 @@ func (a *Assignment) Extend(before Record, e Extension, now int64) (Record, erro
 	after.ExtendedTo = until
 	after.AfterClose = until != 0 && !a.Open
 	after.ExtraMinutes = e.Minutes
+	if until != before.ExtendedTo {
+		after.general = general{}
+	}
 	if isNew || e.Minutes > before.ExtraMinutes {
 		err = a.checkExtension(before, after, now)
 	}
@@ -58,8 +61,8 @@ func (a *Assignment) checkExtension(before, after Record, now int64) error {
 	return nil
 }
 
-// ExtendedTo returns a record with an extension, unless it already allows work until then.
-func (a *Assignment) ExtendedTo(r Record, until int64) Record {
+// extendedTo returns a record with an extension, unless it already allows work until then.
+func (a *Assignment) extendedTo(r Record, until int64) Record {
 	if until > a.OpensAt && a.Phase(r, until-1) == Closed {
 		r.ExtendedTo = until
 		r.AfterClose = !a.Open
@@ -71,5 +74,5 @@ func (a *Assignment) ExtendedTo(r Record, until int64) Record {
 func (a *Assignment) NewAttempt(r Record, until int64) Record {
 	r.Started = false
 	r.StartedAt = 0
-	return a.ExtendedTo(r, until)
+	return a.extendedTo(r, until)
 }

@@ -1,6 +1,7 @@
 package classdb
 
 import (
+	"cmp"
 	"slices"
 
 	"kuberow/walkthrough/classroom/internal/lms"
@@ -27,18 +28,21 @@ type Grade struct {
 	Excused    bool    `json:"excused"` // then there is no score
 
 	StartedAt int64     `json:"startedAt"`
-	Recovery  *Recovery `json:"recovery"` // nil unless a container was lost
+	Recovery  *Recovery `json:"recovery"` // nil unless the work returned to a save
 
 	Person      lms.Person   `json:"-"`
 	Record      Record       `json:"-"`
 	Submissions []Submission `json:"-"`
 	Counted     Submission   `json:"-"` // the zero value if there is none
 
+	// Worth is the assignment's maximum, which is the same for every student. It is 0 if that is unknown.
+	Worth float64 `json:"-"`
+
 	assignment *Assignment
 }
 
 // NewGrade returns what follows from a student's record. failure is that of the last try to collect the work.
-// [Grades.Complete] adds the rest.
+// The caller sets Worth, and [Grades.Complete] adds the rest.
 func NewGrade(a *Assignment, student int64, person lms.Person, r Record, failure string, now int64) Grade {
 	g := Grade{
 		Pair: Pair{student, a.ID}, Phase: a.Phase(r, now), Deadline: a.Deadline(r), Started: r.Started,
@@ -61,7 +65,8 @@ func (g Grades) Complete(grades []Grade) error {
 	}
 	where := `true`
 	var args []any
-	if student := grades[0].Student; !slices.ContainsFunc(grades, func(one Grade) bool { return one.Student != student }) {
+	student := grades[0].Student
+	if !slices.ContainsFunc(grades, func(one Grade) bool { return one.Student != student }) {
 		where = `student = ?`
 		args = []any{student}
 	}
@@ -103,9 +108,17 @@ func (g *Grade) setScore(all []Submission) {
 	g.Note = g.Counted.Note
 	if g.Record.Maximum > 0 {
 		g.Overridden = true
-		g.Points = g.Record.Points
-		g.Maximum = g.Record.Maximum
+		g.Maximum = cmp.Or(g.Worth, g.Record.Maximum)
+		g.Points = round(g.entered().outOf(g.Maximum))
 	}
+}
+
+// entered returns the score as the staff or the grader gave it, which may have any maximum.
+func (g *Grade) entered() Score {
+	if g.Overridden {
+		return Score{g.Record.Points, g.Record.Maximum}
+	}
+	return Score{g.Points, g.Maximum}
 }
 
 // HasEntry reports whether there is a submission or a teacher's score.

@@ -18,8 +18,7 @@ type Gradebook struct {
 // Scores is everyone's grades for one assignment. In each Scores of a gradebook, the students have the same order.
 type Scores struct {
 	*Assignment
-	Heading string  // the assignment's name in an export
-	Maximum float64 // 0 if it is unknown
+	Heading string // the assignment's name in an export
 	Grades  []Grade
 }
 
@@ -38,27 +37,34 @@ func (a *Assignment) countsFor(g *Grade) bool {
 	return !g.Excused && (!a.Optional || g.Points > 0 || g.Overridden)
 }
 
-// add converts an override with another maximum to what the assignment is worth.
-func (t *total) add(g *Grade, worth float64) {
+// add converts the score to what the assignment is worth.
+func (t *total) add(g *Grade) {
 	t.counts = true
 	t.stillOpen = t.stillOpen || g.Phase != Closed
 	if g.HasEntry() || g.Failure != "" {
 		t.hasEntry = true
 		t.Ungraded = t.Ungraded || g.Maximum == 0
 	}
-	if g.Overridden {
-		t.Points += g.Points * worth / g.Maximum
-	} else {
+	switch {
+	case g.Maximum == 0:
+	case g.Worth > 0:
+		t.Points += g.entered().outOf(g.Worth)
+	case g.Overridden: // a proportion of an unknown maximum
+		t.Ungraded = true
+	default:
 		t.Points += g.Points
 	}
 }
 
 // Add appends a column with the sums of at least one assignment, unless it has nothing to enter.
 func (b *Gradebook) Add(column lms.Column, assignments ...Scores) {
+	if len(assignments[0].Grades) == 0 {
+		return
+	}
 	totals := make([]total, len(assignments[0].Grades))
 	var unknown []string
 	for _, a := range assignments {
-		worth := a.Maximum
+		worth := a.Grades[0].Worth
 		column.Maximum += worth
 		if worth == 0 {
 			unknown = append(unknown, a.Name)
@@ -68,7 +74,7 @@ func (b *Gradebook) Add(column lms.Column, assignments ...Scores) {
 			totals[i].File = g.Person.Name
 			totals[i].Person = g.Person
 			if a.countsFor(&g) {
-				totals[i].add(&g, worth)
+				totals[i].add(&g)
 				b.noteUnfinished(&g, a)
 			} else if g.Excused {
 				totals[i].excused += worth
@@ -99,7 +105,7 @@ func (b *Gradebook) Add(column lms.Column, assignments ...Scores) {
 	}
 	if unknown != nil {
 		column.Maximum = 0
-		b.note("The maximum of %s is unknown until someone has a score for %s.",
+		b.note("The maximum of %s is unknown, because the setup of %s could not be graded; Assignments says why.",
 			column.Names[0], strings.Join(unknown, " and "))
 	}
 	if len(assignments) > 1 && slices.ContainsFunc(totals, func(t total) bool { return t.hasEntry && t.stillOpen }) {

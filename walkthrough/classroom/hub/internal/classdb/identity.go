@@ -11,6 +11,8 @@ import (
 	"os"
 	"strings"
 
+	"github.com/jmoiron/sqlx"
+
 	"kuberow/internal/base/dbfile"
 )
 
@@ -29,12 +31,13 @@ type Identity struct {
 }
 
 // Claim reads the class's row, and decides which containers are its own. A file that was moved keeps those that
-// hold its unsaved work. A copy or a backup must leave the original's alone, so it gets another label.
+// hold its unsaved work. A copy or a backup must leave the original's alone, so it gets another label,
+// and its students return to their last save.
 func (c Class) Claim(path string, newTeacherKey bool) (id Identity, err error) {
-	var hasContainers bool
+	var running []Pair
 	err = errors.Join(
 		c.db.Get(&id, `SELECT code, teacher_key, enrolling, path, label, cookie, counts FROM class`),
-		c.db.Get(&hasContainers, `SELECT EXISTS (SELECT 1 FROM student WHERE container <> '' AND removed_at = 0)`))
+		c.db.Select(&running, `SELECT id AS student, assignment FROM student WHERE container <> '' AND removed_at = 0`))
 	if err != nil {
 		return id, err
 	}
@@ -47,16 +50,25 @@ func (c Class) Claim(path string, newTeacherKey bool) (id Identity, err error) {
 	if elsewhere && isAnotherFile(id.Path, path) && cmp.Or(peekLabel(id.Path), id.Label) == id.Label {
 		id.CopyOf = id.Path
 	}
-	if id.IsBackup || id.CopyOf != "" || elsewhere && !hasContainers {
+	var abandoned []Pair
+	if id.IsBackup || id.CopyOf != "" || elsewhere && len(running) == 0 {
 		id.Label = newLabel()
+		abandoned = running
 	}
 	if newTeacherKey {
 		id.TeacherKey = rand.Text()
 	}
 	id.Path = path
-	_, err = c.db.NamedExec(`UPDATE class SET path = :path, label = :label, cookie = :cookie,
-		teacher_key = :teacher_key`, id)
-	return id, err
+	return id, transact(c.db, func(tx *sqlx.Tx) error {
+		for _, p := range abandoned {
+			if err := returnToSave(tx, p, c.now(), true); err != nil {
+				return err
+			}
+		}
+		_, err := tx.NamedExec(`UPDATE class SET path = :path, label = :label, cookie = :cookie,
+			teacher_key = :teacher_key`, id)
+		return err
+	})
 }
 
 func newLabel() string {

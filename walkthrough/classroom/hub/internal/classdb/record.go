@@ -38,12 +38,13 @@ type Record struct {
 	AfterClose   bool  `json:"-" db:"after_close"`
 	ExtraMinutes int64 `json:"extraMinutes" db:"extra_minutes"`
 	Override
+	general
 }
 
 // Override is any of a teacher's score, an excusal and a comment.
 type Override struct {
 	Points   float64 `json:"points"`
-	Maximum  float64 `json:"maximum"` // 0 leaves the score to the grader
+	Maximum  float64 `json:"maximum"` // only the proportion counts; 0 leaves the score to the grader
 	Excused  bool    `json:"excused"` // sets aside every score, including Points
 	Comment  string  `json:"comment"`
 	GradedBy string  `json:"gradedBy" db:"graded_by"`
@@ -78,8 +79,10 @@ func (edit OverrideEdit) Apply(r Record) (Record, error) {
 
 // Records returns those that the student has a row for.
 func (g Grades) Records(student int64) (all []Record, err error) {
-	err = g.db.Select(&all, `SELECT *, (student, assignment) IN excused_record AS excused FROM record WHERE student = ?`,
-		student)
+	err = g.db.Select(&all, `SELECT record.*, (student, assignment) IN excused_record AS excused,
+		own_until IS NOT NULL AS is_general, coalesce(own_until, 0) AS own_until,
+		coalesce(own_after_close, 0) AS own_after_close
+		FROM record LEFT JOIN general_extension USING (student, assignment) WHERE student = ?`, student)
 	return all, err
 }
 
@@ -107,13 +110,20 @@ func (g Grades) Restart(r Record) error {
 	})
 }
 
+// store deletes an empty record, so that a withdrawn extension does not make the assignment count as used.
 func (r Record) store(tx *sqlx.Tx) error {
-	_, err := tx.NamedExec(`REPLACE INTO record VALUES (:student, :assignment, :started, :started_at, :uncollected,
+	_, err := tx.Exec(`DELETE FROM record WHERE student = ?1 AND assignment = ?2;
+		DELETE FROM excused_record WHERE student = ?1 AND assignment = ?2`, r.Student, r.Assignment)
+	if err != nil || r == (Record{Student: r.Student, Assignment: r.Assignment}) {
+		return err
+	}
+	_, err = tx.NamedExec(`INSERT INTO record VALUES (:student, :assignment, :started, :started_at, :uncollected,
 		:collected_at, :extended_to, :after_close, :extra_minutes, :points, :maximum, :comment, :graded_by)`, r)
 	if err != nil {
 		return err
 	}
-	_, err = tx.Exec(`DELETE FROM excused_record WHERE student = ?1 AND assignment = ?2;
-		INSERT INTO excused_record SELECT ?1, ?2 WHERE ?3`, r.Student, r.Assignment, r.Excused)
+	_, err = tx.Exec(`INSERT INTO excused_record SELECT ?1, ?2 WHERE ?3;
+		INSERT INTO general_extension SELECT ?1, ?2, ?5, ?6 WHERE ?4`,
+		r.Student, r.Assignment, r.Excused, r.IsGeneral, r.OwnUntil, r.OwnAfterClose)
 	return err
 }

@@ -61,6 +61,18 @@ func (g *Gate) StaffOf(r *http.Request) *classdb.Staff {
 	return g.FindStaff(func(s classdb.Staff) bool { return user != "" && strings.EqualFold(s.Login, user) })
 }
 
+// CheckSwitch keeps the teacher signed in if they open an assistant's link. The two share a cookie, so the teacher
+// would become the assistant in every tab, and need their own link to return.
+func (g *Gate) CheckSwitch(r *http.Request, key string) error {
+	present := g.StaffOf(r)
+	next := g.StaffWith(key)
+	if present == nil || next == nil || !present.IsTeacher() || next.IsTeacher() {
+		return nil
+	}
+	return fmt.Errorf("that is the link of the assistant %s, and you are still signed in as the teacher; "+
+		"to use it, open it in a private window, or sign out first", next.Name)
+}
+
 // StaffLink returns the address that signs in with a key.
 func (g *Gate) StaffLink(key string) string { return g.url.String() + "teacher#" + key }
 

@@ -89,6 +89,18 @@ function checkSender({ ok, status, headers }) {
 }
 
 /**
+ * Throws if a body is a file that was changed after it was chosen. A browser then neither sends nor reads it.
+ * @param {unknown} body
+ */
+async function checkFile(body) {
+  if (!(body instanceof File) || await body.arrayBuffer().then(() => true, () => false)) return;
+  for (const picker of document.querySelectorAll('input')) {
+    if (picker.files?.[0] === body) picker.value = ''; // or choosing the same file would not count as a change
+  }
+  throw new Error(`the file “${body.name}” has changed or moved since you chose it; choose it again`);
+}
+
+/**
  * Sends a GET request, or a POST request if there is a body. An error's cause is the status, or SIGNED_OUT.
  * @param {string} path
  * @param {unknown} [body] A file, or a value to send as JSON.
@@ -101,7 +113,10 @@ export async function send(path, body, signal) {
     : { method: 'POST', body: body instanceof Blob ? body : JSON.stringify(body) };
   const headers = { Accept: 'application/json, */*' }; // for this, oauth2-proxy starts no sign-in
   const response = await fetch(`api/${path}`, { ...options, headers, signal, redirect: 'manual' })
-    .catch(() => Promise.reject(new Error('the class is unreachable')));
+    .catch(async () => {
+      await checkFile(body);
+      throw new Error('the class is unreachable');
+    });
   checkSender(response);
   if (!response.ok) throw new Error((await response.text()).trim(), { cause: response.status });
   return response;

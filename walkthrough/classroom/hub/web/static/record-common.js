@@ -1,4 +1,4 @@
-// How both pages describe a grade. The types are those of settings.go, grades.go and record.go.
+// How both pages describe a grade. The types are those of the package classdb.
 import { make } from './common.js';
 
 /**
@@ -14,7 +14,8 @@ import { make } from './common.js';
  *   started: boolean, collecting: boolean, failure: string, grading: boolean, receivedAt: number, collected: boolean,
  *   points: number, maximum: number, note: string, overridden: boolean, excused: boolean, startedAt: number,
  *   recovery: Recovery | null }} Grade
- * @typedef {{ student: number, assignment: number, at: number, savedAt: number, times: number }} Recovery
+ * @typedef {{ student: number, assignment: number, at: number, savedAt: number, times: number,
+ *   backup: boolean }} Recovery
  * @typedef {{ points: number, maximum: number }} Score
  * @typedef {Score & { old: Score, at: number, cause: keyof typeof CAUSES, author: string }} Change
  * @typedef {{ id: number, receivedAt: number, collected: boolean, points: number, maximum: number,
@@ -27,13 +28,18 @@ import { make } from './common.js';
  */
 
 /**
+ * Names the year unless it is the present one, so that a mistyped year shows.
  * @param {number} seconds
  * @param {string} [zone] The browser's, if it is empty.
  */
-export const formatTime = (seconds, zone) => new Date(seconds * 1000).toLocaleString(undefined, {
-  weekday: 'short', day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit',
-  timeZone: zone || undefined, timeZoneName: 'short',
-});
+export function formatTime(seconds, zone) {
+  const time = new Date(seconds * 1000);
+  return time.toLocaleString(undefined, {
+    weekday: 'short', day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit',
+    year: time.getFullYear() === new Date().getFullYear() ? undefined : 'numeric',
+    timeZone: zone || undefined, timeZoneName: 'short',
+  });
+}
 
 /** @type {(count: number, noun: string) => string} */
 export const plural = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -58,9 +64,9 @@ export function describeDates(a, g) {
 
 /** @type {(a: Scheduled, g: Grade) => string} */
 function describePhase(a, g) {
-  if (g.phase === 'closed') return 'Closed';
-  if (g.phase === 'scheduled') return `Opens ${formatTime(a.opensAt)}`;
-  return g.deadline ? `Due ${formatTime(g.deadline)}${g.extended ? ' (extended)' : ''}` : 'No due date';
+  const due = g.deadline ? `Due ${formatTime(g.deadline)}${g.extended ? ' (extended)' : ''}` : 'No due date';
+  if (g.phase === 'closed') return g.deadline ? `Closed · ${due}` : 'Closed';
+  return g.phase === 'scheduled' ? `Opens ${formatTime(a.opensAt)} · ${due}` : due;
 }
 
 /** @type {(a: Scheduled, g: Grade | undefined) => boolean} */
@@ -94,7 +100,8 @@ export const describeCause = c => CAUSES[c.cause] + (c.author && ` (${c.author})
 
 /** @type {(r: Recovery, zone?: string) => string} */
 export function describeRecovery(r, zone) {
-  const crash = `The container was lost ${formatTime(r.at, zone)}${r.times > 1 ? ` (${r.times} times in all)` : ''}.`;
+  const event = r.backup ? 'The class was restored from a backup' : 'The container was lost';
+  const crash = `${event} ${formatTime(r.at, zone)}${r.times > 1 ? ` (${r.times} interruptions in all)` : ''}.`;
   if (r.savedAt === 0) return `${crash} Nothing had been saved yet, so the work started over.`;
   const time = new Date(r.savedAt * 1000).toLocaleString(undefined,
     { dateStyle: 'medium', timeStyle: 'medium', timeZone: zone || undefined });

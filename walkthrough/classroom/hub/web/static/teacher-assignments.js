@@ -2,7 +2,8 @@
 import { byID, call, download, guarded, make, sentence, show } from './common.js';
 import { formatTime, headingOf, plural } from './record-common.js';
 import {
-  assignmentsOf, button, course, gradeOf, input, isTeacher, newest, note, refresh, report, showRows, titleOf,
+  assignmentsOf, button, course, gradeOf, hasOwnDates, input, isTeacher, newest, note, refresh, report, showRows,
+  titleOf,
 } from './teacher-common.js';
 import { fillGradebook } from './teacher-gradebook.js';
 import { editSettings } from './teacher-settings.js';
@@ -44,8 +45,21 @@ function stateCell(a) {
     note(a.optional ? 'No longer required' : ''),
     note(a.opensAt > course.now ? `Opens ${formatTime(a.opensAt, a.timeZone)}` : ''),
     note(a.dueAt ? `Due ${formatTime(a.dueAt, a.timeZone)}` : ''),
+    note(hasOwnDates(a) ? 'Differs from the schedule' : ''),
     note(extensions(a) ? plural(extensions(a), 'extension') : ''),
   ];
+}
+
+/**
+ * Reports the result of assigning or reopening, and what is left to do if students cannot work on it.
+ * @param {Scheduled} a
+ */
+function describeState(a) {
+  const title = `“${titleOf(a)}”`;
+  if (!a.open) return `${title} is assigned, but closed. Reopen opens it.`;
+  if (a.dueAt && a.dueAt <= course.now) return `${title} is assigned, but past due. Settings… moves the due date.`;
+  if (a.opensAt > course.now) return `${title} is assigned, and opens ${formatTime(a.opensAt, a.timeZone)}.`;
+  return `${title} is assigned, and open.`;
 }
 
 /** @type {(a: Scheduled) => Cell} */
@@ -79,11 +93,15 @@ function controls(a) {
   };
   const remove = () => confirm(`Delete “${titleOf(a)}” from all pages and exports? ` +
     `Assigning “${a.name}” again restores it, with its work and scores.`) && call(`${path}/delete`, {});
+  const reopen = async () => {
+    await call(`${path}/open`, true);
+    report(describeState({ ...newest(course.assignments, a), open: true }));
+  };
   const over = a.dueAt > 0 && a.dueAt <= course.now && !extensions(a);
   return [
     a.released ? '' : button('Release scores', release),
     button('Settings…', edit),
-    a.open ? button('Close', close, over) : button('Reopen', () => call(`${path}/open`, true)),
+    a.open ? button('Close', close, over) : button('Reopen', reopen),
     over || !a.open ? button('Delete', remove) : '',
   ];
 }
@@ -116,7 +134,8 @@ function assignmentCells(a) {
   const name = titleOf(a).includes(a.name) ? '' : make('code', { className: 'soft' }, ` ${a.name}`);
   return [
     [make('b', {}, titleOf(a)), name, note(sentence(options.filter(Boolean).join(', '))),
-      note(describeCorrection(a))],
+      note(describeCorrection(a)),
+      note(course.unknown[a.id] ? `The maximum is unknown: ${course.unknown[a.id]}` : '', 'bad')],
     stateCell(a),
     [String(gradesFor(a).filter(g => g.started).length)],
     submittedCell(a),
@@ -141,8 +160,24 @@ export function showAssignments() {
 async function assign(name, source, settings) {
   const query = new URLSearchParams({ name, settings: JSON.stringify(settings) });
   const response = await call(`teacher/assignments?${query}`, source);
-  report(sentence(response?.warning ?? ''));
   await refresh();
+  const assigned = course.assignments.find(a => a.id === response.id);
+  report([sentence(response.warning ?? ''), assigned && describeState(assigned)].filter(Boolean).join('\n'));
+}
+
+/**
+ * Asks first if the exercise is already scheduled for later.
+ * @type {(name: string, source: Blob) => Promise<void>}
+ */
+async function assignNow(name, source) {
+  /** @type {{ replaces: Scheduled | null }} */
+  const { replaces } = await call(`teacher/assignments?preview&name=${encodeURIComponent(name)}`, source);
+  if (!replaces || replaces.opensAt <= course.now) return assign(name, source, {});
+  const opens = formatTime(replaces.opensAt, replaces.timeZone);
+  const effect = course.planned[replaces.id] ? ', and no longer follows the schedule' : '';
+  if (confirm(`“${replaces.title}” is scheduled to open ${opens}. Open it now? It keeps its due date${effect}.`)) {
+    await assign(name, source, { opens: '' });
+  }
 }
 
 /**
@@ -163,13 +198,13 @@ async function schedule(name, source) {
   editSettings(heading, replaces ?? { kind, released }, form => assign(name, source, form));
 }
 
-/** @param {(name: string, source: Blob, settings: object) => unknown} action */
+/** @param {(name: string, source: Blob) => unknown} action */
 const withChoice = action => guarded(() => {
   const seed = catalog.value.endsWith('drill:') ? prompt('A number or word that selects the faults:', '1') : '';
-  return seed !== null && action(catalog.value + seed, new Blob(), {});
+  return seed !== null && action(catalog.value + seed, new Blob());
 });
 
-byID('assign').onclick = withChoice(assign);
+byID('assign').onclick = withChoice(assignNow);
 byID('schedule').onclick = withChoice(schedule);
 byID('upload').onclick = () => input('zip').click();
 input('zip').onchange = guarded(() => {

@@ -12,7 +12,8 @@ import { byID, call, guarded, make, sentence, show } from './common.js';
  * @typedef {{ url: string, code: string, enrolling: boolean, now: number, counts: string, you: Staff,
  *   assistants: Staff[], assignments: Scheduled[], roster: Member[], students: Student[], scores: Grade[],
  *   unsubmitted: Grade[], corrections: Correction[], outage: string, strangers: string[], groups: Group[],
- *   worth: Record<number, number> }} Class
+ *   worth: Record<number, number>, unknown: Record<number, string>, planned: Record<number, Dates> }} Class
+ * @typedef {{ opensAt: number, dueAt: number }} Dates
  * @typedef {{ assignment: number, at: number, uploaded: boolean, changed: number | null }} Correction
  * @typedef {(Node | string)[]} Cell
  */
@@ -26,6 +27,34 @@ export async function refresh() {
   course = await call('teacher/class');
   grades = new Map([...course.scores, ...course.unsubmitted].map(g => [`${g.student} ${g.assignment}`, g]));
   dispatchEvent(new Event('course'));
+}
+
+/** What the page shows. The browser's history holds it, because the address's fragment is the key. */
+export const place = { section: 'progress', week: '', ...history.state };
+
+/**
+ * Shows another section or week, from which Back returns.
+ * @param {{ section?: string, week?: string }} change
+ */
+export function go(change) {
+  const before = JSON.stringify(place);
+  Object.assign(place, change);
+  if (JSON.stringify(place) !== before) history.pushState(place, '');
+  dispatchEvent(new Event('course'));
+}
+
+addEventListener('popstate', ({ state }) => {
+  Object.assign(place, state);
+  if (course) dispatchEvent(new Event('course'));
+});
+
+/**
+ * Reports whether the schedule lists an assignment with other dates than it has.
+ * @param {Partial<Scheduled>} a
+ */
+export function hasOwnDates(a) {
+  const planned = course.planned[a.id ?? 0];
+  return Boolean(planned) && (planned.opensAt !== a.opensAt || planned.dueAt !== a.dueAt);
 }
 
 /** @type {(student: number, assignment: number) => Grade | undefined} */

@@ -46,6 +46,17 @@ const readOverride = () => ({
   comment: comment.value,
 });
 
+/**
+ * Says what an override counts as, because only its proportion is used.
+ * @param {Scheduled} a
+ */
+function showConversion(a) {
+  const { points, maximum } = readOverride();
+  const worth = course.worth[a.id];
+  const converted = { points: Number((points * worth / maximum).toFixed(4)), maximum: worth };
+  show(byID('converted'), worth && maximum && maximum !== worth ? `This counts as ${formatScore(converted)}.` : '');
+}
+
 /** @param {Scheduled} a */
 const readExtension = a =>
   ({ until: input('until').value, timeZone: zoneOf(a), minutes: Number(input('extra').value) });
@@ -56,9 +67,10 @@ export async function editGrade(s, a) {
   /** @type {Feedback} */
   const f = await call(`${path}/grade`);
   showFeedback(a, f);
-  const usual = course.scores.find(g => g.assignment === a.id && g.maximum)?.maximum;
   input('points').value = f.record.maximum ? String(f.record.points) : '';
-  input('maximum').value = String(f.record.maximum || f.maximum || usual || '');
+  input('maximum').value = String(f.record.maximum || course.worth[a.id] || f.maximum || '');
+  input('points').oninput = input('maximum').oninput = () => showConversion(a);
+  showConversion(a);
   input('excused').checked = f.excused;
   comment.value = f.record.comment;
   const suspended = !a.open && f.phase === 'closed' && f.record.extendedTo > course.now; // by Close
@@ -66,6 +78,15 @@ export async function editGrade(s, a) {
   input('extra').value = String(a.minutes && f.record.extraMinutes || '');
   show(byID('until-zone'), zoneOf(a));
   byID('extra-time').hidden = !a.minutes;
+  byID('extension').hidden = !f.record.extendedTo && !f.record.extraMinutes;
+  show(byID('suspended'),
+    suspended ? `Closing has suspended the extension until ${formatTime(f.record.extendedTo, zoneOf(a))}.` : '');
+  let withdrawn = false; // a suspended extension has no value in the form to clear
+  byID('withdraw').onclick = () => {
+    withdrawn = true;
+    input('until').value = input('extra').value = '';
+    show(byID('suspended'), 'Save withdraws the extension.');
+  };
   byID('files').hidden = !f.started;
   byID('files').onclick = () => attempt(dialog, () => download(`${path}/files.zip`, `${a.name}-${s.name}.zip`));
   byID('retry').hidden = !f.failure && !f.submissions?.some(one => !one.maximum);
@@ -89,9 +110,11 @@ export async function editGrade(s, a) {
     if (extraCredit && !confirm(`Give ${points} of ${maximum} points, as extra credit?`)) {
       throw new Error('the score is above its maximum');
     }
-    if (JSON.stringify(readExtension(a)) !== extension) await call(`${path}/extension`, readExtension(a));
+    const edited = withdrawn || JSON.stringify(readExtension(a)) !== extension ? readExtension(a) : undefined;
     if (JSON.stringify(readOverride()) !== override) {
-      await call(`${path}/override`, { ...readOverride(), replaces: f.record });
+      await call(`${path}/override`, { ...readOverride(), replaces: f.record, extension: edited });
+    } else if (edited) {
+      await call(`${path}/extension`, edited);
     }
   });
 }

@@ -1,6 +1,6 @@
 // Who is in the class, and their links.
 import { byID, call, download, guarded, make, save, send } from './common.js';
-import { attempt, button, byName, course, input, newest, openForm, showRows } from './teacher-common.js';
+import { attempt, button, byName, course, input, newest, openForm, report, showRows } from './teacher-common.js';
 
 /** @import { Cell, Member, Staff } from './teacher-common.js' */
 
@@ -68,8 +68,8 @@ byID('backup').onclick = guarded(async () => {
   }
   save(backup, 'class-backup.db');
 });
-byID('new-code').onclick = guarded(() =>
-  confirm('Replace the class code? Personal links keep working.') && call('teacher/code', {}));
+byID('new-code').onclick = guarded(async () => confirm('Replace the class code? Personal links keep working.') &&
+  report(`The class code is now ${await call('teacher/code', {})}.`));
 byID('new-key').onclick = guarded(async () =>
   confirm('Replace your link? The old one stops working, and your other browsers are signed out.') &&
   showLink('Your new link', 'teacher', await call('teacher/key', {})));

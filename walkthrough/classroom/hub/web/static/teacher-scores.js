@@ -1,10 +1,10 @@
 // The table of scores: each week's total, or the assignments of one week.
-import { byID, call, download, guarded, make, show } from './common.js';
-import { describeGrade, headingOf, plural } from './record-common.js';
+import { byID, download, guarded, make, show } from './common.js';
+import { describeGrade, headingOf } from './record-common.js';
 import {
-  assignmentsOf, button, byName, course, graded, gradeOf, input, newest, note, openForm, report, showRows, titleOf,
-  zoneOf,
+  assignmentsOf, button, byName, course, go, graded, gradeOf, newest, note, place, showRows, titleOf,
 } from './teacher-common.js';
+import { extendAll } from './teacher-extension.js';
 import { editGrade } from './teacher-grade.js';
 
 /**
@@ -39,9 +39,10 @@ function totalCell(s, assignments) {
   const all = assignments.flatMap(a => gradeOf(s.id, a.id) ?? []);
   const grades = all.filter(g => !g.excused);
   const own = assignments.filter(a => !gradeOf(s.id, a.id)?.excused);
-  const points = grades.filter(g => g.maximum)
-    .map(g => g.overridden ? g.points * course.worth[g.assignment] / g.maximum : g.points);
-  const incomplete = grades.some(g => g.collecting || g.grading || !g.maximum && (g.failure || g.receivedAt));
+  const scored = grades.filter(g => g.maximum && (course.worth[g.assignment] || !g.overridden));
+  const points = scored.map(g => g.points * (course.worth[g.assignment] || g.maximum) / g.maximum);
+  const incomplete = grades.some(g =>
+    g.collecting || g.grading || !scored.includes(g) && (g.failure || g.receivedAt || g.overridden));
   return [
     points.length ? sum(points) : '–',
     note(own.length < assignments.length ? `${describeMaximum(own)} (${all.length - grades.length} excused)` : ''),
@@ -65,9 +66,8 @@ function totalColumn(title, assignments) {
 /** @type {(group: Group) => Column} */
 function weekColumn(group) {
   const onclick = () => {
-    weeks.value = group.label;
+    go({ week: group.label });
     weeks.focus();
-    showScores();
   };
   const title = make('button', { className: 'quiet', title: headingOf(group), onclick }, group.label);
   return totalColumn(title, assignmentsOf(group));
@@ -77,19 +77,9 @@ function weekColumn(group) {
 const assignmentColumn = a =>
   ({ heading: [titleOf(a), note(a.optional ? 'no longer required' : '')], cell: s => scoreCell(s, a) });
 
-/** @param {Student} s */
-function extendAll(s) {
-  const timeZone = zoneOf(graded().find(a => a.timeZone));
-  show(byID('all-zone'), timeZone);
-  openForm('extending', `Extend all assignments of ${s.name}`, async () => {
-    const count = await call(`teacher/students/${s.id}/extension`, { until: input('all-until').value, timeZone });
-    report(`Extended ${plural(count, 'assignment')} for ${s.name}.`);
-  });
-}
-
 /** Updates the menu, and returns the chosen week. */
 function chosenGroup() {
-  const chosen = course.groups.find(group => group.label === weeks.value);
+  const chosen = course.groups.find(group => group.label === place.week);
   show(weeks, make('option', { value: '' }, 'The whole course'),
     ...course.groups.map(group => make('option', { value: group.label }, headingOf(group))));
   if (weeks.value !== (chosen?.label ?? '')) weeks.value = chosen?.label ?? '';
@@ -115,5 +105,5 @@ export function showScores() {
   showRows(byID('scores'), course.students.toSorted(byName).map(s => [s.id, columns.map(column => column.cell(s))]));
 }
 
-weeks.onchange = showScores;
+weeks.onchange = () => go({ week: weeks.value });
 byID('export').onclick = guarded(() => download('teacher/grades.csv', 'grades.csv'));

@@ -1,7 +1,7 @@
 // The form for an assignment's dates and options.
-import { byID } from './common.js';
-import { plural } from './record-common.js';
-import { course, gradeOf, input, localTime, offerZones, openForm, zoneOf } from './teacher-common.js';
+import { byID, show } from './common.js';
+import { formatTime, plural } from './record-common.js';
+import { course, gradeOf, hasOwnDates, input, localTime, offerZones, openForm, zoneOf } from './teacher-common.js';
 
 /** @import { Scheduled } from './record-common.js' */
 
@@ -30,6 +30,26 @@ function confirmLimit(a, minutes) {
 }
 
 /**
+ * An assignment follows the schedule whenever it has the schedule's dates.
+ * @param {Partial<Scheduled>} a
+ */
+function offerPlannedDates(a) {
+  const planned = course.planned[a.id ?? 0];
+  byID('planned').hidden = !planned;
+  if (!planned) return;
+  const due = planned.dueAt ? `due ${formatTime(planned.dueAt, zoneOf(a))}` : 'no due date';
+  const dates = `opens ${formatTime(planned.opensAt, zoneOf(a))}; ${due}`;
+  show(byID('planned-dates'), hasOwnDates(a) ? `These dates no longer follow the schedule (${dates}).`
+    : 'These dates follow the schedule, unless you change them here.');
+  byID('follow').hidden = !hasOwnDates(a);
+  byID('follow').onclick = () => {
+    input('opens').value = localTime(planned.opensAt, zones.value);
+    input('due').value = localTime(planned.dueAt, zones.value);
+    show(byID('planned-dates'), 'Once you save these dates, they follow the schedule again.');
+  };
+}
+
+/**
  * @param {string} title
  * @param {Partial<Scheduled>} a Only kind and released may be known before it is assigned.
  * @param {(settings: object) => unknown} submit
@@ -39,6 +59,7 @@ export function editSettings(title, a, submit) {
   offerZones(zones, zone);
   input('opens').value = localTime(a.opensAt, zone);
   input('due').value = localTime(a.dueAt, zone);
+  offerPlannedDates(a);
   counts.value = a.counts ?? course.counts;
   input('released').checked = a.released ?? true;
   input('exam').checked = a.exam ?? false;

@@ -2,7 +2,7 @@
 import { byID, call, guarded, logIn, logOut, sentence, show, SIGNED_OUT } from './common.js';
 import { plural } from './record-common.js';
 import { loadCatalog, showAssignments } from './teacher-assignments.js';
-import { course, input, isTeacher, refresh } from './teacher-common.js';
+import { course, go, input, isTeacher, place, refresh } from './teacher-common.js';
 import './teacher-import.js';
 import { showProgress } from './teacher-progress.js';
 import { showRoster } from './teacher-roster.js';
@@ -10,7 +10,7 @@ import './teacher-schedule.js';
 import { showScores } from './teacher-scores.js';
 
 const SECTIONS = { progress: showProgress, assignments: showAssignments, scores: showScores, roster: showRoster };
-let section = history.state?.section ?? 'progress'; // the address has no room for it, because its fragment is the key
+const STILL_THE_TEACHER = 409; // the status for an assistant's link in the teacher's browser
 
 /** A large class is requested less often, because the response has every score. */
 const pause = () => 1000 + (course?.scores.length ?? 0) / 2;
@@ -32,19 +32,17 @@ function render() {
   show(byID('summary'), plural(course.students.length, 'student') + (waiting ? `, ${waiting} waiting for help` : ''));
   document.title = `${waiting ? `(${waiting}) ` : ''}kuberow class: teacher`;
   for (const [name, showSection] of Object.entries(SECTIONS)) {
-    byID(`to-${name}`).ariaCurrent = name === section ? 'page' : null;
-    byID(`${name}-section`).hidden = name !== section;
-    if (name === section) showSection();
+    byID(`to-${name}`).ariaCurrent = name === place.section ? 'page' : null;
+    byID(`${name}-section`).hidden = name !== place.section;
+    if (name === place.section) showSection();
   }
 }
 
 addEventListener('course', render);
 for (const name of Object.keys(SECTIONS)) {
   byID(`to-${name}`).onclick = () => {
-    section = name;
     show(byID('report'));
-    history.replaceState({ section }, '');
-    render();
+    go({ section: name });
   };
 }
 for (const button of document.querySelectorAll('.dismiss')) {
@@ -54,8 +52,11 @@ byID('enrolling').onchange = guarded(() => call('teacher/enrollment', input('enr
 byID('leave').onclick = guarded(() => logOut('teacher'));
 
 guarded(async () => {
-  await logIn('teacher');
-  history.replaceState({ section }, '');
+  await logIn('teacher').catch(error => {
+    if (error.cause !== STILL_THE_TEACHER) throw error;
+    show(byID('warning'), sentence(error));
+  });
+  history.replaceState(place, '');
   await loadCatalog();
   for (let failure = ''; ; await new Promise(resolve => setTimeout(resolve, pause()))) {
     const now = await refresh().then(() => '', error => {
