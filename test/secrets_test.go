@@ -29,7 +29,7 @@ const (
 )
 
 const useSecrets = `
-	cp vault/task.md .kuberow/given.txt
+	echo Keep a secret. >.kuberow/given.txt
 	kuberow kubectl apply -f marker.yaml -f secrets.yaml -f pods.yaml
 	kuberow kubectl create secret generic literal --from-literal=a=` + keptValue + `
 	kuberow kubectl patch secret vault -p '{"stringData": {"url": "mysql://app:` + keptValue + `@db/shop"}}'
