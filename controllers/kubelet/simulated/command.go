@@ -147,7 +147,7 @@ func (c *container) create(config kubelet.ContainerConfig) {
 	dir := cmp.Or(config.Container.WorkingDir, c.image.Dir, "/")
 	c.processes = r.kernel.NewContainer(kernel.ContainerConfig{
 		ID: c.ID, Hostname: c.pod.hostname(), FS: c.mount(config, user, dir), Env: c.environment(config, home), Dir: dir,
-		Programs: c.programs(config.Mounts), UnknownImage: !c.image.Known,
+		Programs: c.programs(config.Mounts), UnknownImage: !c.image.Known, Guessed: c.guessedSettings(config),
 		MemoryLimit: config.Container.Resources.Limits.Memory().Value(),
 		SharePIDs:   c.pod.pidNamespace(config.Target), Network: c.pod.host, OnSkip: c.skipped, OnGuess: c.guessed,
 	})

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/api/simulate"
+	"kuberow/controllers/kubelet"
 	"kuberow/controllers/kubelet/simulated/internal/vfs"
 	"kuberow/internal/model/imagemodel"
 )
@@ -32,6 +33,25 @@ func NeedsVerdict(hook string, completes bool) bool {
 func (c *container) needsVerdict() bool {
 	once, _ := c.runsOnce()
 	return c.pod.role.needsVerdict && (once || isMain(c.pod.spec, c.Name)) && !c.pinned && !c.hasUnknownResult()
+}
+
+// guessedSettings returns the value of kernel.ContainerConfig.Guessed.
+func (c *container) guessedSettings(config kubelet.ContainerConfig) (names []string) {
+	if c.image.Known {
+		return nil
+	}
+	for _, name := range []string{"PATH", "HOME"} {
+		if !slices.ContainsFunc(config.Env, func(v kubelet.EnvVar) bool { return v.Name == name }) {
+			names = append(names, name)
+		}
+	}
+	if config.Container.WorkingDir == "" {
+		names = append(names, "PWD")
+	}
+	if c.security().RunAsUser == nil {
+		names = append(names, "UID", "EUID")
+	}
+	return names
 }
 
 // maxMissing bounds the paths that a container remembers. Past it, the result counts as unknown.

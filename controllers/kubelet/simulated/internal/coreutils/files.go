@@ -164,6 +164,7 @@ func dirname(c *command) {
 }
 
 func pwd(c *command) {
+	c.AssumeSetting("PWD")
 	c.args = []string{c.Dir}
 	if c.Has("P") {
 		realpath(c)

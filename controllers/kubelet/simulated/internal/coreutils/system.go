@@ -39,6 +39,7 @@ func printenv(c *command) {
 		c.Work(len(c.Env))
 		prefix := name + "="
 		if slices.ContainsFunc(c.Env, func(pair string) bool { return strings.HasPrefix(pair, prefix) }) {
+			c.AssumeSetting(name)
 			c.println(c.Getenv(name))
 		} else {
 			c.AssumeUnset(name)

@@ -55,6 +55,7 @@ func (c *command) accountID(file, kind, name string) int {
 }
 
 func whoami(c *command) {
+	c.AssumeSetting("UID")
 	name := accountName(c.Process, passwdFile, c.FS().User.UID)
 	if name == "" {
 		c.fatal("unknown uid %d", c.FS().User.UID)
@@ -69,6 +70,7 @@ func groups(c *command) {
 }
 
 func id(c *command) {
+	c.AssumeSetting("UID")
 	c.atMost(0)
 	user := c.FS().User
 	others := slices.DeleteFunc(slices.Clone(user.Groups), func(gid int) bool { return gid == user.GID })

@@ -26,6 +26,8 @@ type ContainerConfig struct {
 	Programs map[string]Program
 	// UnknownImage makes a missing program "not simulated" instead of "not found".
 	UnknownImage bool
+	// Guessed lists what the unknown image sets and the pod does not, among PATH, HOME, PWD, UID and EUID.
+	Guessed []string
 	// SharePIDs is a container whose processes this one can see and signal.
 	SharePIDs *Container
 	// Network is the pod's network, for the programs that use it.

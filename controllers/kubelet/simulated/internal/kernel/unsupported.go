@@ -2,6 +2,7 @@ package kernel
 
 import (
 	"fmt"
+	"slices"
 
 	"kuberow/internal/model/imagemodel"
 )
@@ -64,6 +65,14 @@ func (p *Process) Assume(what string) {
 func (p *Process) AssumeUnset(name string) {
 	if p.Container.UnknownImage && p.session.assumed == "" {
 		p.Assume("the image's variable " + name)
+	}
+}
+
+// AssumeSetting records that the process has read a variable or setting, if it is among ContainerConfig.Guessed.
+func (p *Process) AssumeSetting(name string) {
+	hasMoved := name == "PWD" && p.Dir != p.Container.Dir
+	if slices.Contains(p.Container.Guessed, name) && !hasMoved {
+		p.Assume("the image's " + name)
 	}
 }
 

@@ -114,6 +114,9 @@ func (s *shell) adapt(node syntax.Node) {
 		interceptArithmetic(n.Parts)
 		adaptQuotedDefaults(n.Parts)
 	case *syntax.ParamExp:
+		if n.Param != nil && n.Param.Value == "PWD" {
+			s.p.AssumeSetting("PWD")
+		}
 		markConditionalWord(n)
 		interceptPattern(n)
 		if n.Slice != nil {

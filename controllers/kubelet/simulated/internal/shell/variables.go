@@ -149,6 +149,9 @@ func (s *shell) setParams(params []string) {
 
 // parameter returns a special parameter, a positional parameter or a variable.
 func (s *shell) parameter(name string) (value string, set bool) {
+	if name != "PWD" { // package expand reads it for every word, so adapt looks for the script's own uses
+		s.p.AssumeSetting(name)
+	}
 	switch name {
 	case "?":
 		return strconv.Itoa(s.status), true
