@@ -112,10 +112,13 @@ func (a *Attempt) handle(h handler) func(context.Context, play.Request) play.Rep
 			reply.Text += fmt.Sprintf("Your position could not be saved: %v\n", err)
 		}
 		names := a.names.On() // a copy without databases, so that looking does not fix the value of a name
-		reply.Progress.Step = a.commandsBefore(a.step) + a.typed
+		reply.Progress.Step = a.completed()
 		reply.Progress.Steps = a.commandsBefore(len(a.steps))
 		reply.Progress.Solved = a.solved
 		reply.Progress.SawSolution = a.sawSolution
+		if a.withholdsSolution() {
+			reply.Progress.NoSolution = "the solution is available after the last hint"
+		}
 		if !a.exercising() {
 			reply.Progress.Command = names.Replace(a.command().line)
 			return reply
@@ -128,8 +131,8 @@ func (a *Attempt) handle(h handler) func(context.Context, play.Request) play.Rep
 	}
 }
 
-func (a *Attempt) commandsBefore(step int) (n int) {
-	for _, s := range a.steps[:step] {
+func (l *Lesson) commandsBefore(step int) (n int) {
+	for _, s := range l.steps[:step] {
 		n += len(s.commands)
 	}
 	return n

@@ -34,6 +34,7 @@ type Attempt struct {
 	mu      sync.Mutex // guards the fields below, because commands can run concurrently
 	step    int        // index in steps; the last one is the exercise
 	typed   int        // completed commands of that step
+	reached int        // completed commands in all, before some had to be repeated; see repeat.go
 	strayed bool       // the student made a write that no step asked for
 	facts   []fact
 	hints   map[int]int  // how many were shown, by check

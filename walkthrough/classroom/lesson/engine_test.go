@@ -91,7 +91,7 @@ func TestResumeKeepsClusterFilesAndHints(t *testing.T) {
 	if len(savedAttempts(home)) != 0 {
 		t.Error("an attempt that is still open can be resumed")
 	}
-	must(t, a.close(transition{lesson: l}))
+	must(t, a.close(t.Context(), transition{lesson: l}))
 
 	saved := savedAttempts(home)
 	if len(saved) != 1 || !l.canResume(saved[0]) || fixture(t).canResume(saved[0]) {

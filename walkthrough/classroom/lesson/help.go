@@ -33,7 +33,7 @@ func (a *Attempt) task() string {
 		for _, c := range a.steps[a.step].commands[:a.typed+1] {
 			text = cmp.Or(c.text, text)
 		}
-		return a.prose(text) + a.toType()
+		return a.repeatNotice() + a.prose(text) + a.toType()
 	}
 	return a.prose(text[strings.LastIndex(text, "\n## ")+1:]) + a.exerciseHelp()
 }
@@ -87,12 +87,14 @@ func (a *Attempt) sawLastHint() bool {
 	return false
 }
 
+func (a *Attempt) withholdsSolution() bool { return !a.solved && !a.sawLastHint() }
+
 // solution shows the first sample answer, once the student has solved the exercise or run out of hints.
 func (a *Attempt) solution() string {
 	if !a.exercising() {
 		return "You have not reached the exercise yet. " + a.toType()
 	}
-	if !a.solved && !a.sawLastHint() {
+	if a.withholdsSolution() {
 		return a.advice("The solution is available after the last hint. Run `kuberow lesson hint`.",
 			"The solution is available after the last hint. Choose **Hint**.")
 	}
@@ -111,13 +113,19 @@ func (a *Attempt) solution() string {
 // instruction shows a command, or describes in words a change to a file.
 func (a *Attempt) instruction(line string) string {
 	paint := func(text string) string { return a.on.Paint(screen.Typed, strings.Trim(text, "\n")) }
+	quote := func(text string) string {
+		if a.on.Browser { // where painted text is a command, which a click pastes into the terminal
+			return a.on.Markdown("````text\n" + strings.Trim(text, "\n") + "\n````")
+		}
+		return paint(text)
+	}
 	switch words, _ := play.Words(line); {
 	case len(words) == 4 && words[0] == "edit" && words[3] == "":
-		return fmt.Sprintf("In %s, remove:\n%s", words[1], paint(words[2]))
+		return fmt.Sprintf("In %s, remove:\n%s", words[1], quote(words[2]))
 	case len(words) == 4 && words[0] == "edit":
-		return fmt.Sprintf("In %s, replace:\n%s\nwith:\n%s", words[1], paint(words[2]), paint(words[3]))
+		return fmt.Sprintf("In %s, replace:\n%s\nwith:\n%s", words[1], quote(words[2]), quote(words[3]))
 	case len(words) == 3 && words[0] == "write":
-		return fmt.Sprintf("Save this as %s:\n%s", words[1], paint(words[2]))
+		return fmt.Sprintf("Save this as %s:\n%s", words[1], quote(words[2]))
 	}
 	return paint(line)
 }

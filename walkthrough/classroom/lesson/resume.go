@@ -40,6 +40,7 @@ type savedAttempt struct {
 
 	ExerciseStart int64 `json:"exerciseStart"`
 	SawSolution   bool  `json:"sawSolution"`
+	Reached       int   `json:"reached,omitempty"`
 }
 
 func attemptFile(dir string) string { return filepath.Join(dir, clusterDir, "attempt.json") }
@@ -60,7 +61,7 @@ func (a *Attempt) state() savedAttempt {
 		Lesson: a.id(), Identity: a.identity, Checksum: a.checksum, Time: time.Now(), Seed: a.seed,
 		Guess: a.guess, Step: a.step, Typed: a.typed, Strayed: a.strayed, Solved: a.solved, Hints: a.hints,
 		Names: a.names.Words(), Files: a.unpacked,
-		ExerciseStart: a.exerciseStart, SawSolution: a.sawSolution,
+		ExerciseStart: a.exerciseStart, SawSolution: a.sawSolution, Reached: a.reached,
 	}
 	if a.begun != nil {
 		s.Begun = a.begun.Words()
@@ -104,30 +105,40 @@ func OpenDataDirs() (dirs []string) {
 	return dirs
 }
 
-// canResume excludes the guided steps of a multi-member lesson, because its members catch up when they restart.
+// canResume reports whether the saved position is one of this lesson.
 func (l *Lesson) canResume(s savedAttempt) bool {
 	exercise := len(l.steps) - 1
-	if l.changedSince(s) || s.Solved || s.Step < 0 || s.Step > exercise || s.Typed < 0 {
+	if l.changedSince(s) || s.Step < 0 || s.Step > exercise || s.Typed < 0 {
 		return false
 	}
-	if s.Step == exercise {
-		return true
-	}
-	started := s.Step+s.Typed > 0
-	return l.Members < 2 && started && s.Typed < len(l.steps[s.Step].commands)
+	return s.Step == exercise || s.Typed < len(l.steps[s.Step].commands)
+}
+
+// keeps reports whether an attempt outlives its shell. In a terminal, the student decides when to leave, and only an
+// attempt that is under way is kept. A host stops lessons at any time, so it keeps every one.
+func (l *Lesson) keeps(ctx context.Context, s savedAttempt) bool {
+	started := s.Step+s.Typed+s.Reached > 0 || s.Step == len(l.steps)-1
+	return l.canResume(s) && (play.Hosted(ctx) || started && !s.Solved)
 }
 
 // resume restarts the cluster of a saved attempt.
 func (l *Lesson) resume(ctx context.Context, s savedAttempt, on screen.Screen) (*Attempt, error) {
-	desk, err := play.Open(ctx, l.options(s.dir))
+	var desk *play.Desk
+	s, err := l.rewind(ctx, s)
+	if err == nil {
+		desk, err = play.Open(ctx, l.options(s.dir))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("resume lesson %d: %w; pass --reset to start it over", l.Number, err)
 	}
 	a := &Attempt{
 		Lesson: l, Desk: desk, home: filepath.Dir(s.dir), seed: s.Seed, on: on, guess: s.Guess, unpacked: s.Files,
-		names: l.Names.Restore(s.Names, desk.Databases()...), begun: l.Names.Restore(s.Begun),
-		step: s.Step, typed: s.Typed, strayed: s.Strayed, hints: s.Hints, facts: make([]fact, len(l.Checks)),
-		exerciseStart: s.ExerciseStart, sawSolution: s.SawSolution,
+		names: l.Names.Restore(s.Names, desk.Databases()...),
+		step:  s.Step, typed: s.Typed, strayed: s.Strayed, hints: s.Hints, facts: make([]fact, len(l.Checks)),
+		exerciseStart: s.ExerciseStart, sawSolution: s.SawSolution, solved: s.Solved, reached: s.Reached,
+	}
+	if s.Begun != nil || s.Step > 0 { // otherwise the lesson may still wait for a guess
+		a.begun = l.Names.Restore(s.Begun)
 	}
 	if _, _, err := a.lastWrite(ctx); err != nil {
 		return nil, errors.Join(err, desk.Close())

@@ -41,7 +41,7 @@ func (s Session) Run(ctx context.Context, l *Lesson) (err error) {
 	defer stop()
 	next := transition{lesson: l, reset: s.Reset, byNumber: l != nil && l.source == ""}
 	if l == nil {
-		next.lesson, err = s.current()
+		next.lesson, err = s.current(ctx)
 	}
 	for err == nil && next.lesson != nil {
 		next, err = s.take(ctx, next)
@@ -60,9 +60,9 @@ type transition struct {
 	back     bool // restart the exercise
 }
 
-func (s Session) current() (*Lesson, error) {
+func (s Session) current(ctx context.Context) (*Lesson, error) {
 	for _, saved := range savedAttempts(attemptsDir()) {
-		resumes := func(l *Lesson) bool { return l.id() == saved.Lesson && l.canResume(saved) }
+		resumes := func(l *Lesson) bool { return l.id() == saved.Lesson && l.keeps(ctx, saved) }
 		if i := slices.IndexFunc(s.Lessons, resumes); i >= 0 {
 			return s.Lessons[i], nil
 		}
@@ -75,11 +75,11 @@ func (s Session) take(ctx context.Context, t transition) (transition, error) {
 	a, fresh, err := open(ctx, t)
 	for err == nil {
 		if t, err = s.shell(ctx, a, fresh); err != nil || !t.back {
-			return t, errors.Join(err, a.close(t))
+			return t, errors.Join(err, a.close(ctx, t))
 		}
 		before := a
 		if a, err = before.back(ctx); err != nil {
-			return t, errors.Join(err, before.close(transition{}))
+			return t, errors.Join(err, before.close(ctx, transition{}))
 		}
 		if fresh, err = false, before.leave(os.Stdout); err != nil {
 			return t, errors.Join(err, a.leave(os.Stdout))
@@ -101,14 +101,11 @@ func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error)
 		if saved.Lesson != l.id() {
 			continue
 		}
-		solved := saved.Solved
-		saved.Solved = solved && !play.Hosted(ctx) // a host stops idle lessons, and its students expect them back
 		// During the first experiment, the introduction is worth more than the few commands that were typed.
-		if restart := t.reset || t.byNumber && saved.Step == 0; !restart && l.canResume(saved) {
+		wantsIntroduction := t.byNumber && saved.Step+saved.Reached == 0 && !play.Hosted(ctx)
+		if !t.reset && !wantsIntroduction && l.keeps(ctx, saved) {
 			fmt.Println("Resuming where you left off. To start over, run: kuberow lesson reset")
-			if a, err = l.resume(ctx, saved, on); err == nil {
-				a.solved = solved
-			}
+			a, err = l.resume(ctx, saved, on)
 			return a, false, err
 		}
 		if err := datadir.ReportRescued(ctx, filepath.Join(saved.dir, clusterDir), io.Discard); err != nil && !t.reset {
@@ -126,10 +123,10 @@ func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error)
 }
 
 // close stops the cluster, and keeps the attempt if it can be resumed.
-func (a *Attempt) close(next transition) error {
+func (a *Attempt) close(ctx context.Context, next transition) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if next.reset && next.lesson == a.Lesson || a.home == "" || !a.canResume(a.state()) {
+	if next.reset && next.lesson == a.Lesson || a.home == "" || !a.keeps(ctx, a.state()) {
 		return a.leave(os.Stdout)
 	}
 	if err := errors.Join(a.save(), a.Desk.Close()); err != nil || next.lesson != nil {

@@ -29,7 +29,8 @@ func (a *Attempt) advance(ctx context.Context, words []string, failed bool) (str
 		}
 	}
 	// Version 1 does not mark failures. One is intended if the cluster is still as the author tested it.
-	intended := failed == mustFail || a.Version < 2 && !a.strayed
+	// A repeated command can fail because of what it wrote the first time.
+	intended := failed == mustFail || a.Version < 2 && !a.strayed || a.repeating()
 	if !same || !intended {
 		a.strayed = a.strayed || wrote
 		return a.stay(same, failed, wrote), nil

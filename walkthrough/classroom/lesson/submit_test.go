@@ -94,7 +94,7 @@ func TestWorkOutlivesRewording(t *testing.T) {
 	typeLine(t, a, "kubectl create configmap mine")
 	unsolved, err := a.work(t.Context())
 	must(t, err)
-	must(t, a.close(transition{lesson: original}))
+	must(t, a.close(t.Context(), transition{lesson: original}))
 	feedback := graded(t, lab.FromRubric(reworded.Rubric()), unsolved)
 	expect(t, feedback, "Ada: 0 of 1 point")
 	if strings.Contains(feedback, "not checked") || strings.Contains(feedback, "another version") {

@@ -75,7 +75,8 @@ type Progress struct {
 	Checks  []Condition `json:"checks,omitempty"`
 	Solved  bool        `json:"solved"`
 
-	SawSolution bool `json:"sawSolution,omitempty"` // in this attempt, before solving it
+	SawSolution bool   `json:"sawSolution,omitempty"` // in this attempt, before solving it
+	NoSolution  string `json:"noSolution,omitempty"`  // why Solution would show none now
 }
 
 // Condition is the result of one check.

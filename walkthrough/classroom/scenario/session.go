@@ -142,18 +142,23 @@ func (s *session) hint(_ context.Context, r play.Request) (reply play.Reply) {
 	return reply
 }
 
-func (s *session) solution(_ context.Context, r play.Request) (reply play.Reply) {
-	page := s.page()
-	for _, section := range page.Text.Solutions() {
-		reply.Text += page.Text.Render(r.Screen, section)
-	}
-	reply.Text += page.Answer.Render(r.Screen, nil)
-	for _, section := range page.Answer.Sections {
-		reply.Text += page.Answer.Render(r.Screen, section)
-	}
-	if reply.Text == "" {
+func (s *session) solution(_ context.Context, r play.Request) play.Reply {
+	text := s.solutionText(r.Screen)
+	if text == "" {
 		return play.Reply{Text: "This page has no hidden solution.\n"}
 	}
 	s.SawSolution = s.SawSolution || !s.finished()
-	return reply
+	return play.Reply{Text: text}
+}
+
+func (a *attempt) solutionText(on screen.Screen) (text string) {
+	page := a.page()
+	for _, section := range page.Text.Solutions() {
+		text += page.Text.Render(on, section)
+	}
+	text += page.Answer.Render(on, nil)
+	for _, section := range page.Answer.Sections {
+		text += page.Answer.Render(on, section)
+	}
+	return text
 }

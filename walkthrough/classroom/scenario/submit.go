@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/classroom/scenario/format"
 	"kuberow/walkthrough/classroom/submission"
@@ -47,6 +48,9 @@ func (a *attempt) results() map[string]submission.Result {
 
 func (a *attempt) progress() play.Progress {
 	progress := play.Progress{Solved: true, SawSolution: a.SawSolution}
+	if a.solutionText(screen.Screen{}) == "" {
+		progress.NoSolution = "this page has no hidden solution"
+	}
 	results := a.results()
 	for _, check := range Rubric(a.scenario).Checks {
 		result := results[check.Fact]
