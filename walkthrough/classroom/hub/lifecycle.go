@@ -216,6 +216,8 @@ func (h *hub) stop(s *student, why ending) error {
 	ctx, cancel := operation()
 	defer cancel()
 	snapshot := h.takeSnapshot(ctx, r, snapshotRoute, why)
+	r.leaving.Store(true)
+	defer func() { r.leaving.Store(s.run != r) }() // a container that stays must accept files again
 	// The snapshot is kept even if the save fails: oversized files must not cost the grade.
 	if err := errors.Join(h.save(ctx, s, r), h.db.Work.SetSnapshot(s.pair(r.assignment), snapshot)); err != nil {
 		return err

@@ -29,11 +29,14 @@ func (h *hub) saveOrAbandon(s *student, why ending) error {
 	return h.discard(s, why)
 }
 
-// saveAttached does not wait for a new connection. It needs s.life.
+// saveAttached makes a container's last save. It does not wait for a new connection. It needs s.life.
 func (h *hub) saveAttached(s *student) error {
 	switch {
 	case s.run != nil:
-		return h.save(h.ctx, s, s.run)
+		s.run.leaving.Store(true)
+		err := h.save(h.ctx, s, s.run)
+		s.run.leaving.Store(err == nil)
+		return err
 	case s.Container != "":
 		return errors.New("the hub is not connected to the container")
 	}

@@ -26,10 +26,13 @@ func (h *hub) seize(s *student) (release func()) {
 }
 
 // restart replaces a container that may no longer respond. With erase, it also deletes the work.
-func (h *hub) restart(s *student, erase bool) error {
+// shown is the assignment that the student's page shows, or 0.
+func (h *hub) restart(s *student, erase bool, shown int64) error {
 	defer h.seize(s)()
 	open := h.phaseFor(s, s.Assignment) == classdb.Opened
 	switch {
+	case erase && shown != 0 && shown != s.Assignment:
+		return errOtherAssignment
 	case erase && !open:
 		return errClosed
 	case erase && h.inExam(s):

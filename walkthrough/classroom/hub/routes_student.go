@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
@@ -62,7 +64,7 @@ func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 		if err != nil {
 			return nil, err
 		}
-		return nil, h.restart(s, form.Erase)
+		return nil, h.restart(s, form.Erase, number(r.URL.Query().Get("assignment")))
 	})
 	route("POST /api/help", h.askForHelp)
 	route("GET /api/replies", h.serveReplies)
@@ -118,6 +120,9 @@ func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route 
 	if running == nil {
 		return problem{http.StatusServiceUnavailable, "your container is not running"}
 	}
+	if err := running.checkAssignment(r); err != nil {
+		return err
+	}
 	if strings.HasPrefix(route, "page/") && h.assignment(running.assignment).Exam { // it reads the whole database
 		return problem{http.StatusForbidden, "an exam has no ripple"}
 	}
@@ -167,10 +172,12 @@ func (h *hub) serveRipple(w http.ResponseWriter, r *http.Request) (any, error) {
 	switch name := r.PathValue("name"); {
 	case slices.Contains(rippleRoutes, name):
 		return nil, h.forward(w, r, s, "page/"+name)
-	case name == "page.css":
-		style, err := fs.ReadFile(webui.Files(), name)
-		w.Header().Set("Content-Type", "text/css; charset=utf-8")
-		_, _ = w.Write(append(style, web.RippleStyle...))
+	case web.RippleAdditions[name] != "":
+		file, err := fs.ReadFile(webui.Files(), name)
+		file = append(file, web.RippleAdditions[name]...)
+		if err == nil {
+			http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(file))
+		}
 		return nil, err
 	default:
 		http.ServeFileFS(w, r, webui.Files(), cmp.Or(name, "index.html"))

@@ -41,6 +41,9 @@ func (h *hub) callExercise(r *http.Request, s *student, method, route string, bo
 	if err != nil {
 		return nil, err
 	}
+	if err := running.checkAssignment(r); err != nil {
+		return nil, err
+	}
 	response, err := running.Call(r.Context(), method, "/exercise/"+route, body, workspace.MaxTransferBytes)
 	if err != nil {
 		return nil, containerProblem(err)

@@ -9,7 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
+	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/classroom/hub/workspace"
+	"kuberow/walkthrough/classroom/play"
 )
 
 // A command such as kubectl edit runs $EDITOR, which is [Edit]. That sends the text here, and waits for the response.
@@ -87,14 +89,27 @@ func (h *host) awaitDraft(command, shell context.Context, d *draft, original str
 	case <-command.Done():
 	case <-shell.Done():
 	}
-	if text, err := readText(d.path); decided || err == nil && text == original {
+	text, err := readText(d.path)
+	obsolete := decided || err == nil && text == original
+	if obsolete {
 		_ = os.Remove(d.path) // otherwise the student has one more file
 	}
 	h.update(func(s *state) {
 		h.draft = nil
+		if !obsolete {
+			s.abandonDraft()
+		}
 		s.Draft = ""
 	})
 	return result
+}
+
+// abandonDraft tells the student that a saved draft has not reached its command.
+func (s *state) abandonDraft() {
+	s.show(play.Reply{Text: browser.Paint(screen.Missing, "Your edit was not applied,") +
+		" because its command was interrupted. Run the command again, and copy your changes from the file " +
+		screen.Plain(s.Draft) + ".\n"})
+	s.Draft = ""
 }
 
 // serveDraft ends the wait.
@@ -118,7 +133,7 @@ func (h *host) decide(v draftVerdict) error {
 	case err != nil && v.Save:
 		return err
 	case err == nil && text != v.Text:
-		return fmt.Errorf("%s was changed elsewhere; read it, and choose again", v.Name)
+		return fmt.Errorf("the file %s was changed elsewhere; read it, and choose again", v.Name)
 	}
 	select {
 	case h.draft.done <- draftResult{Saved: v.Save, Text: text}:

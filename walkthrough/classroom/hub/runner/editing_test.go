@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -46,6 +47,9 @@ func TestDraftIsKeptOnlyIfItsTextWouldBeLost(t *testing.T) {
 			_, err = os.Stat(d.path)
 			if got != c.want || errors.Is(err, fs.ErrNotExist) == c.kept || h.state.Draft != "" {
 				t.Errorf("got %+v, the draft %q, and for its file %v", got, h.state.Draft, err)
+			}
+			if told := strings.Contains(strings.Join(h.state.Pane, ""), "not applied"); told != c.kept {
+				t.Errorf("the page shows %q", h.state.Pane)
 			}
 		})
 	}

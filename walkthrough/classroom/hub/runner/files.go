@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"kuberow/internal/base/atomicfile"
@@ -99,7 +100,7 @@ func readText(path string) (string, error) {
 	defer func() { _ = file.Close() }()
 	text, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1))
 	if err == nil && (len(text) > maxFileBytes || !utf8.Valid(text)) {
-		err = fmt.Errorf("%s is not a UTF-8 text file of at most %d KiB", filepath.Base(path), maxFileBytes>>10)
+		err = fmt.Errorf("the file %s is not UTF-8 text of at most %d KiB", filepath.Base(path), maxFileBytes>>10)
 	}
 	return string(text), err
 }
@@ -112,8 +113,13 @@ func writeFile(_ http.ResponseWriter, r *http.Request, dir string) error {
 	return e.apply(dir)
 }
 
-// apply does not overwrite what a command has written since the editor loaded the file.
+// applying keeps a delayed save from passing its comparison while a newer one is written.
+var applying sync.Mutex
+
+// apply does not overwrite what a command has written since the editor loaded the file. It can be repeated.
 func (e edit) apply(dir string) error {
+	applying.Lock()
+	defer applying.Unlock()
 	path, err := pathIn(dir, e.Name)
 	if err != nil {
 		return err
@@ -122,12 +128,14 @@ func (e edit) apply(dir string) error {
 	case len(e.Text) > maxFileBytes:
 		return fmt.Errorf("the editor's limit is %d KiB", maxFileBytes>>10)
 	case errors.Is(err, fs.ErrNotExist):
+	case err == nil && text == e.Text:
+		return nil
 	case e.Before == nil:
-		return fmt.Errorf("%s already exists", e.Name)
+		return fmt.Errorf("the file %s already exists", e.Name)
 	case err != nil:
 		return err
-	case text != *e.Before && text != e.Text:
-		return fmt.Errorf("%s was changed elsewhere", e.Name)
+	case text != *e.Before:
+		return fmt.Errorf("the file %s was changed elsewhere", e.Name)
 	}
 	return replaceFile(path, []byte(e.Text))
 }

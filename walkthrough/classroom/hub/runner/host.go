@@ -59,7 +59,9 @@ func newHost(student string, e exercise.Exercise, dir string) *host {
 	if text, err := os.ReadFile(filepath.Join(dir, "status.json")); err == nil {
 		_ = json.Unmarshal(text, &h.state) // without it, the task is shown again
 	}
-	h.state.Draft = "" // its command has not survived
+	if h.state.Draft != "" { // its command has not survived
+		h.state.abandonDraft()
+	}
 	return h
 }
 
@@ -145,11 +147,15 @@ func (h *host) greet(ctx context.Context, d *play.Desk, actions play.Actions) {
 	h.update(func(s *state) { s.Actions = offered })
 	before, _, _ := h.current()
 	resumed := before.Attempt == d.Dir() && len(before.Pane) > 0
-	if resumed && before.Edition == h.edition.Text {
+	edited := before.Edition != h.edition.Text
+	if resumed && !before.Guessing {
+		if edited {
+			h.showEditedText(ctx, actions)
+		}
+		h.showMovedStep(ctx, actions)
 		return
 	}
-	if resumed && !before.Guessing {
-		h.showEditedText(ctx, actions)
+	if resumed && !edited {
 		return
 	}
 	request := play.Request{Screen: browser}
@@ -165,6 +171,8 @@ func (h *host) greet(ctx context.Context, d *play.Desk, actions play.Actions) {
 		s.Guessing = guessing
 		s.Pane = nil
 		s.Checklist = nil
+		s.CheckedAt = 0
+		s.NoSolution = ""
 		s.Progress = workspace.Progress{Hints: s.Hints}
 		s.Delivered = false
 		s.show(reply)
@@ -200,6 +208,18 @@ func (h *host) showEditedText(ctx context.Context, actions play.Actions) {
 	})
 }
 
+// showMovedStep shows the task of a lesson that has resumed at another step than the page has.
+func (h *host) showMovedStep(ctx context.Context, actions play.Actions) {
+	before, _, _ := h.current()
+	if before.Step >= before.Steps {
+		return
+	}
+	reply := actions[play.Task](ctx, play.Request{Screen: browser})
+	if reply.Progress.Step != before.Step {
+		h.update(func(s *state) { s.show(reply) })
+	}
+}
+
 // poll notices a drill that is solved between commands.
 func (h *host) poll(ctx context.Context) {
 	for tick := time.Tick(time.Second); ctx.Err() == nil; <-tick {
@@ -232,6 +252,10 @@ func (h *host) do(ctx context.Context, r play.Request) play.Reply {
 	var due bool
 	h.update(func(s *state) {
 		s.show(shown)
+		// Other replies may only repeat an earlier result.
+		if reply.Progress.Checks != nil && (r.Action == play.Check || h.traits.ManualSubmit) {
+			s.CheckedAt = time.Now().Unix()
+		}
 		if h.isHint(r, reply) && s.Checks > 0 && !s.Solved {
 			s.Hints++
 			s.report(workspace.Hint)
@@ -274,6 +298,8 @@ func (s *state) show(reply play.Reply) {
 	s.Progress = workspace.Progress{
 		Step: p.Step, Steps: p.Steps, Checks: len(p.Checks), Failing: p.Command, Hints: s.Hints, Solved: p.Solved,
 	}
+	s.NoSolution = p.NoSolution
+	earlier := s.Checklist
 	s.Checklist = nil
 	for _, check := range p.Checks {
 		listed := workspace.Check{Fact: check.Fact, Passed: check.Passed}
@@ -284,6 +310,9 @@ func (s *state) show(reply play.Reply) {
 			listed.Seen = readable(check.Seen)
 		}
 		s.Checklist = append(s.Checklist, listed)
+	}
+	if !slices.Equal(s.Checklist, earlier) {
+		s.CheckedAt = time.Now().Unix()
 	}
 }
 

@@ -63,7 +63,9 @@ func TestEditorLosesNothing(t *testing.T) {
 		want string
 	}{
 		{edit{"new/a.yaml", "one", nil}, "<nil>"},
-		{edit{"new/a.yaml", "", nil}, "already exists"},
+		{edit{"new/a.yaml", "one", nil}, "<nil>"},
+		{edit{"new/a.yaml", "", nil}, "the file new/a.yaml already exists"},
+		{edit{"new/a.yaml", "two", new("one")}, "<nil>"},
 		{edit{"new/a.yaml", "two", new("one")}, "<nil>"},
 		{edit{"new/a.yaml", "three", new("one")}, "changed elsewhere"},
 		{edit{"new/a.yaml", strings.Repeat("x", maxFileBytes+1), new("two")}, "limit"},

@@ -60,7 +60,18 @@ func writeLab(ctx context.Context, desk *play.Desk, file *bytes.Buffer) error {
 	return submission.Write(ctx, desk.Databases(), file, lab.Given(filepath.Join(desk.Dir(), ".kuberow")))
 }
 
+// submitLab also refreshes the checklist, if the page has one, so that it does not contradict the score.
 func (h *host) submitLab(ctx context.Context, _ play.Request) play.Reply {
+	var checked play.Reply
+	if before, _, _ := h.current(); before.Checklist != nil {
+		checked = h.runLabChecks(ctx)
+	}
+	reply := h.sendLab(ctx)
+	reply.Progress = checked.Progress
+	return reply
+}
+
+func (h *host) sendLab(ctx context.Context) play.Reply {
 	var file bytes.Buffer
 	if err := writeLab(ctx, h.settled(ctx), &file); err != nil {
 		return submitted(err)
@@ -148,7 +159,15 @@ func (h *host) serveHistory(w http.ResponseWriter, r *http.Request, s *shell) er
 	return err
 }
 
-func (h *host) checkLab(ctx context.Context, r play.Request) (reply play.Reply) {
+func (h *host) checkLab(ctx context.Context, _ play.Request) play.Reply {
+	reply := h.runLabChecks(ctx)
+	if reply.Progress.Solved { // what the page calls solved must have a grade
+		reply.Text += h.sendLab(ctx).Text
+	}
+	return reply
+}
+
+func (h *host) runLabChecks(ctx context.Context) (reply play.Reply) {
 	alreadySettled := func(context.Context, int64) (bool, error) { return true, nil }
 	result, err := lab.Check(ctx, filepath.Join(h.settled(ctx).Dir(), ".kuberow"), alreadySettled)
 	if err != nil {
@@ -161,9 +180,6 @@ func (h *host) checkLab(ctx context.Context, r play.Request) (reply play.Reply) 
 			Fact: screen.Plain(cmp.Or(c.Title, c.Criterion)), Passed: c.Passed,
 			Seen: strings.TrimSpace(c.Seen) + "\n" + c.Hint,
 		})
-	}
-	if result.Passed() { // what the page calls solved must have a grade
-		reply.Text += h.submitLab(ctx, r).Text
 	}
 	return reply
 }

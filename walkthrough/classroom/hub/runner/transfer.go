@@ -31,9 +31,9 @@ func upload(w http.ResponseWriter, r *http.Request, dir string) error {
 	case err != nil:
 		return err
 	case info.IsDir():
-		return fmt.Errorf("%s is a folder", name)
+		return fmt.Errorf("the name %s belongs to a folder", name)
 	case !query.Has("replace"):
-		http.Error(w, name+" already exists", http.StatusPreconditionFailed)
+		http.Error(w, "the file "+name+" already exists", http.StatusPreconditionFailed)
 		return nil
 	}
 	return replaceFile(path, data)
@@ -64,9 +64,9 @@ func readForDownload(dir, name string) ([]byte, fs.FileInfo, error) {
 	case err != nil:
 		return nil, nil, err
 	case !info.Mode().IsRegular():
-		return nil, nil, fmt.Errorf("%s is not a regular file", name)
+		return nil, nil, fmt.Errorf("the name %s is not that of a regular file", name)
 	case info.Size() > workspace.MaxTransferBytes:
-		return nil, nil, fmt.Errorf("%s is larger than %d MiB", name, workspace.MaxTransferBytes>>20)
+		return nil, nil, fmt.Errorf("the file %s is larger than %d MiB", name, workspace.MaxTransferBytes>>20)
 	}
 	data, err := os.ReadFile(path)
 	return data, info, err

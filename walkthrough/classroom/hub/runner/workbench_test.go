@@ -42,13 +42,13 @@ func TestTransfersLoseNothing(t *testing.T) {
 	}
 	for _, c := range [][3]string{
 		{"POST /upload?name=a/b", "\x00\xff", "200"},
-		{"POST /upload?name=a/b", "new", "412 a/b already exists"},
+		{"POST /upload?name=a/b", "new", "412 the file a/b already exists"},
 		{"GET /download?name=a/b", "", "200 \x00\xff"},
 		{"POST /upload?name=a/b&replace", "new", "200"},
-		{"POST /upload?name=a&replace", "", "409 a is a folder"},
+		{"POST /upload?name=a&replace", "", "409 the name a belongs to a folder"},
 		{"POST /upload?name=../b", "", "not a name in the working directory"},
 		{"POST /upload?name=.hidden/b", "", "200"},
-		{"GET /download?name=a", "", "409 a is not a regular file"},
+		{"GET /download?name=a", "", "409 the name a is not that of a regular file"},
 		{"GET /download?name=gone", "", "409"},
 	} {
 		if got := send(c[0], c[1]); !strings.Contains(got, c[2]) {

@@ -14,10 +14,15 @@ import (
 //go:embed static all:xterm
 var files embed.FS
 
-// RippleStyle fits the web UI into a pane of the student's page.
-//
-//go:embed ripple.css
-var RippleStyle string
+var (
+	//go:embed ripple.css
+	rippleStyle string
+	//go:embed ripple.js
+	rippleScript string
+)
+
+// RippleAdditions fit the web UI into a pane of the student's page. Each is appended to the UI's file of that name.
+var RippleAdditions = map[string]string{"page.css": rippleStyle, "page.js": rippleScript}
 
 // CheckTerminal returns an error if this build has no xterm.js.
 func CheckTerminal() error {

@@ -22,6 +22,8 @@ type Status struct {
 	Submission string   `json:"submission"` // SHA-256 of the latest submission
 	Aids       []Aid    `json:"aids"`       // the latest AidsReported
 	Checklist  []Check  `json:"checklist"`  // as last evaluated
+	CheckedAt  int64    `json:"checkedAt"`  // when that was, in Unix seconds; 0 if unknown
+	NoSolution string   `json:"noSolution"` // why the action solution would show none now
 	Draft      string   `json:"draft"`      // the file for which a command such as kubectl edit waits, if any
 }
 

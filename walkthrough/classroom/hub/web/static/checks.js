@@ -18,17 +18,27 @@ function contents({ fact, passed, seen }, open) {
   ];
 }
 
+/** @param {number} seconds */
+function describeTime(seconds) {
+  const time = new Date(seconds * 1000);
+  const isToday = time.toDateString() === new Date().toDateString();
+  return isToday ? time.toLocaleTimeString() : time.toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
+}
+
 export class Checks {
   #list = byID('checks');
   /** @type {Check[]} */
   #shown = [];
+  #checkedAt = 0;
 
   /** @param {Status} status */
-  show({ checklist, solved }) {
+  show({ checklist, checkedAt, solved }) {
     const checks = checklist ?? [];
     const changed = checks.filter((check, i) => check.passed !== this.#shown[i]?.passed);
     const appeared = !this.#shown.length;
+    const rechecked = checkedAt !== this.#checkedAt;
     this.#shown = checks;
+    this.#checkedAt = checkedAt;
     this.#list.hidden = solved || !checks.length; // the closing text needs the room
     while (this.#list.children.length > checks.length) this.#list.lastElementChild?.remove();
     for (const [i, check] of checks.entries()) {
@@ -36,7 +46,7 @@ export class Checks {
       show(item, ...contents(check, item.querySelector('[open]') !== null));
     }
     if (!checks.length) show(byID('checked'));
-    else if (changed.length) this.announce(appeared ? [] : changed);
+    else if (changed.length || rechecked) this.announce(appeared ? [] : changed);
   }
 
   /**
@@ -47,7 +57,8 @@ export class Checks {
     if (!this.#shown.length) return;
     const left = this.#shown.filter(check => !check.passed).length;
     const spoken = [...changed.map(describe), left ? `${left} to go, ` : 'All checks pass, '].join('. ');
-    show(byID('checked'), make('span', { className: 'spoken' }, spoken), `as of ${new Date().toLocaleTimeString()}`);
+    const time = this.#checkedAt ? `as of ${describeTime(this.#checkedAt)}` : 'as of your last check';
+    show(byID('checked'), make('span', { className: 'spoken' }, spoken), time);
     const failing = this.#list.querySelector('li:has(.missing)');
     if (failing instanceof HTMLElement) this.#list.scrollTop = failing.offsetTop - 6;
   }

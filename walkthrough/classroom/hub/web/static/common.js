@@ -6,7 +6,7 @@
  *   solved: boolean }} Progress
  * @typedef {{ fact: string, passed: boolean, seen: string }} Check
  * @typedef {Progress & { cluster: string, pane: string[] | null, guessing: boolean, actions: string[] | null,
- *   checklist: Check[] | null, draft: string }} Status
+ *   checklist: Check[] | null, checkedAt: number, noSolution: string, draft: string }} Status
  * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
  *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string,
  *   name: string, exam?: boolean, retry: boolean, replies: import('./replies.js').Reply[] }} View
@@ -148,9 +148,13 @@ export async function download(path, name) {
   save(isCSV ? new Blob(['\uFEFF', contents], { type: contents.type }) : contents, name);
 }
 
-/** @param {unknown} error */
+/**
+ * Capitalizes a message, unless it begins with the name of a file.
+ * @param {unknown} error
+ */
 export function sentence(error) {
   const text = error instanceof Error ? error.message : String(error);
+  if (/^\S*[./]\w/.test(text)) return `${text}.`;
   return text && `${text[0].toUpperCase()}${text.slice(1)}.`;
 }
 

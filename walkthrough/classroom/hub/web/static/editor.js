@@ -1,41 +1,95 @@
-// The file editor. It saves as the student types, and never overwrites what a command has written meanwhile.
+// The file editor. It saves as the student types. It never overwrites what a command has written meanwhile, and never
+// drops a text that may exist nowhere else: the student decides both.
 import { CodeArea } from './code.js';
-import { byID, call, guarded, make, sentence, show } from './common.js';
+import { byID, guarded, make, save, sentence, show } from './common.js';
+import { RecentSaves } from './recent-saves.js';
+import { callBriefly, listFiles, pathIn, WorkingFile } from './working-file.js';
 
 const SAVE_DELAY = 300;
+const RETRY_DELAY = 2000;
+
+const NOT_APPLIED = 'The command that waited for this text has ended. Run it again, and copy your changes.';
 
 export class Editor {
   #menu = byID('files', HTMLSelectElement);
   #area = new CodeArea(byID('editor'), {
     edit: () => this.#edited(), save: () => this.save(), focus: () => this.refresh(),
   });
-  #name = '';
+  #assignment = 0; // that the page shows; an unsaved file can belong to another
+  #recoveries = 0; // of that assignment's work
+  #recent = new RecentSaves();
   #draft = ''; // the file for which a command waits; see runner/editing.go
-  #onDisk = '';
-  #unchanged = ''; // the same text as the area has it, without carriage returns
+  #connected = false;
   #timer = 0;
   #queue = Promise.resolve();
 
-  /** @param {() => void} focusTerminal */
-  constructor(focusTerminal) {
-    for (const [id, save] of /** @type {const} */ ([['save-draft', true], ['cancel-draft', false]])) {
-      byID(id).onclick = guarded(() => this.#finishDraft(save).then(focusTerminal));
+  /** @type {WorkingFile | undefined} The open file, which the remaining fields describe. */
+  #file;
+  /** @type {string | undefined} The area's text as the file has it. Unknown after a failed save or in a conflict. */
+  #saved = '';
+  #interrupted = false; // since the file was last read, so its container may have returned to an earlier save
+  #awaited = false; // by a command, now or earlier
+  #conflict = '';
+  #failure = '';
+  #backup = ''; // the file that got the other text of a conflict
+
+  /**
+   * @param {() => void} focusTerminal
+   * @param {(assignment: number) => Promise<void>} reopen
+   */
+  constructor(focusTerminal, reopen) {
+    for (const [id, apply] of /** @type {const} */ ([['save-draft', true], ['cancel-draft', false]])) {
+      byID(id).onclick = guarded(() => this.#finishDraft(apply).then(focusTerminal));
     }
     this.#menu.onchange = guarded(() => this.#open(this.#menu.value));
     this.#menu.onfocus = this.#menu.onpointerenter = () => this.refresh();
-    byID('reload').onclick = guarded(() => this.#load(this.#name));
+    byID('keep').onclick = guarded(() => this.#enqueue(() => this.#keep()));
+    byID('return').onclick = guarded(() => this.#file && reopen(this.#file.assignment));
+    byID('download-text').onclick = () => save(new Blob([this.#area.value]), this.#name.split('/').at(-1) ?? '');
+    byID('reload').onclick = guarded(() => this.#enqueue(() => this.#discard()));
     byID('create').onclick = guarded(async () => {
       const name = prompt('Name of the new file', 'app.yaml')?.trim();
       if (!name) return;
-      await call('file', { name, text: '' });
+      await new WorkingFile(this.#assignment, name).create('');
       await this.#open(name);
       this.#area.focus();
     });
     addEventListener('beforeunload', event => this.dirty && event.preventDefault());
   }
 
+  get assignment() {
+    return this.#assignment;
+  }
+
   get dirty() {
-    return this.#area.value !== this.#unchanged;
+    return this.#area.value !== this.#saved;
+  }
+
+  get #name() {
+    return this.#file?.name ?? '';
+  }
+
+  get #elsewhere() {
+    return Boolean(this.#file) && this.#file?.assignment !== this.#assignment;
+  }
+
+  /**
+   * @param {number} assignment
+   * @param {number} recoveries
+   */
+  showAssignment(assignment, recoveries) {
+    this.#recoveries = recoveries;
+    if (assignment === this.#assignment) return;
+    this.#assignment = assignment;
+    this.#report();
+    if (this.#file) this.save();
+  }
+
+  /** @param {boolean} connected */
+  setConnected(connected) {
+    this.#connected = connected;
+    this.#interrupted = true;
+    if (connected) this.refresh();
   }
 
   /**
@@ -51,105 +105,206 @@ export class Editor {
     this.#area.focus();
   }
 
-  /** @param {boolean} save */
-  async #finishDraft(save) {
+  /** @param {boolean} apply */
+  async #finishDraft(apply) {
     const name = this.#draft;
-    if (this.#name !== name) await this.#open(name).catch(error => save && Promise.reject(error));
-    await this.save();
-    if (this.dirty && save) throw new Error('your edits are not saved; copy or discard them first');
+    if (this.#name !== name) await this.#open(name).catch(error => apply && Promise.reject(error));
     try {
-      await call('draft', { name, text: this.#onDisk, save });
-      await this.#enqueue(async () => this.#name === name ? this.#load('') : undefined);
+      await this.#enqueue(async () => {
+        await this.#synchronize(false);
+        if (this.dirty && apply) throw new Error('your edits are not saved; keep or discard them first');
+        await callBriefly(pathIn(this.#assignment, 'draft'), { name, text: this.#file?.known ?? '', save: apply });
+        if (this.#name === name && !(apply && this.dirty)) this.#show();
+      });
     } finally {
       await this.refresh();
     }
   }
 
-  /** Updates the list of files and the open one, or saves that if it has edits. */
+  /** Updates the open file and the list of files. */
   refresh() {
-    if (this.dirty) return this.save();
     return this.#enqueue(async () => {
-      /** @type {string[]} */
-      const names = await call('files');
-      if (this.#draft && !names.includes(this.#draft)) names.push(this.#draft); // the list has a limit
-      if (!this.dirty) await this.#load(names.includes(this.#name) ? this.#name : '');
-      show(this.#menu, ...['', ...names].map(name => make('option', { value: name }, name || '(none open)')));
+      await this.#synchronize(true);
+      if (this.#connected) await this.#rescue();
+      const names = await listFiles(this.#assignment).catch(() => undefined); // the next refresh tries again
+      if (!names) return;
+      const offered = new Set(['', ...names, this.#draft, this.#name]); // the list has a limit
+      show(this.#menu, ...[...offered].map(name => make('option', { value: name }, name || '(none open)')));
       this.#menu.value = this.#name;
     });
   }
 
-  save() {
-    return this.#enqueue(async () => {
-      const text = this.#area.value;
-      if (!this.#name) return;
-      try {
-        if (this.dirty) {
-          await call('file', { name: this.#name, text, before: this.#onDisk });
-          this.#onDisk = this.#unchanged = text;
-        }
-        if (!this.dirty) this.#reportSaved();
-      } catch (error) {
-        this.#report(`Not saved. ${sentence(error)}`, true);
-      }
-    });
+  async #rescue() {
+    const open = this.#elsewhere ? '' : this.#name;
+    const copies = await this.#recent.rescue(this.#assignment, this.#recoveries, open).catch(() => []);
+    if (!copies.length) return;
+    show(byID('warning'), `The restored save lacks your last edits. They are in ${copies.join(', ')}.`);
   }
 
-  /** Saves and closes the file. It fails if that would lose edits. */
-  async close() {
-    await this.save();
-    if (this.dirty) throw new Error(`${this.#name} has unsaved edits; copy or discard them first`);
-    await this.#load('');
+  save() {
+    return this.#enqueue(() => this.#synchronize(false));
+  }
+
+  /**
+   * Saves the file, or fails. It closes once the page shows another assignment.
+   * @param {number} next The assignment that is about to open. Its own file can be saved afterwards.
+   */
+  async leaveFor(next) {
+    if (this.#file?.assignment !== next) await this.#enqueue(() => this.#requireSaved());
+  }
+
+  /** Closes a file that the student has chosen to delete. */
+  forget() {
+    return this.#enqueue(async () => this.#elsewhere ? undefined : this.#show());
+  }
+
+  async #requireSaved() {
+    await this.#synchronize(false);
+    if (this.dirty) throw new Error(`the file ${this.#name} has unsaved edits; keep or discard them first`);
   }
 
   /** @param {string} name */
   async #open(name) {
     try {
-      await this.close();
-      const loaded = this.#queue.then(() => this.#load(name)); // so that no refresh closes it again
-      await this.#enqueue(() => loaded);
-      await loaded;
+      await this.#enqueue(async () => {
+        if (name === this.#name && !this.#elsewhere) return;
+        const file = name ? new WorkingFile(this.#assignment, name) : undefined;
+        const text = await file?.read();
+        if (file && text === undefined) throw new Error(`the file ${name} no longer exists`);
+        await this.#requireSaved();
+        this.#show(file, text);
+      });
     } finally {
       await this.refresh();
       this.#menu.value = this.#name;
     }
   }
 
-  /** @param {string} name */
-  async #load(name) {
-    const before = this.#area.value, text = name && await call(`file?name=${encodeURIComponent(name)}`);
-    if (this.#area.value !== before) return; // the student typed meanwhile
-    if (name !== this.#name || text !== this.#onDisk || this.dirty) {
-      this.#area.open(name, text, name === this.#draft); // kubectl reports a rejection in one long line
-    }
-    this.#name = name;
-    this.#onDisk = text;
-    this.#unchanged = this.#area.value;
-    byID('editor').hidden = !name;
-    this.#reportSaved();
-  }
-
-  #reportSaved() {
-    this.#report(this.#name && (this.#name === this.#draft ? 'Draft saved' : 'Saved'));
+  /**
+   * Replaces the area's text. Without a file, it closes the editor.
+   * @param {WorkingFile} [file]
+   */
+  #show(file, text = '') {
+    if (file !== this.#file) this.#awaited = false;
+    this.#file = file;
+    if (file) file.known = text;
+    this.#area.open(this.#name, text, this.#name === this.#draft); // kubectl reports a rejection in one long line
+    this.#saved = this.#area.value;
+    this.#interrupted = !this.#connected;
+    this.#conflict = this.#failure = this.#backup = '';
+    byID('editor').hidden = !file;
+    this.#menu.value = this.#name;
+    this.#report();
   }
 
   /**
-   * Runs one request at a time. A refresh that fails is repeated by the next.
+   * Saves the area's edits, or loads those of the file. It repeats itself until it succeeds.
+   * @param {boolean} reads Whether to read the file even if nothing suggests that it has changed.
+   */
+  async #synchronize(reads) {
+    const file = this.#file;
+    if (!file) return;
+    if (this.#elsewhere) return this.dirty ? this.#report() : this.#show();
+    try {
+      if (reads || this.#interrupted || this.#saved === undefined) await this.#compare(file);
+      if (this.dirty && !this.#conflict) await this.#write(file);
+      this.#failure = '';
+    } catch (error) {
+      this.#failure = sentence(error);
+      if (this.dirty) this.#saveAfter(RETRY_DELAY);
+    }
+    this.#report();
+  }
+
+  /** @param {WorkingFile} file */
+  async #compare(file) {
+    const interrupted = this.#interrupted;
+    this.#interrupted = !this.#connected;
+    const text = await file.read().catch(error => {
+      this.#interrupted ||= interrupted;
+      throw error;
+    });
+    const mayBeOlder = interrupted || this.#interrupted;
+    if (text !== undefined && (file.isOwn(text) || text === this.#area.value)) {
+      if (text !== file.known || this.#saved === undefined) this.#saved = text.replace(/\r\n?/g, '\n');
+      file.known = text;
+      this.#conflict = '';
+    } else if (!this.dirty && !mayBeOlder) { // a command has changed or deleted it
+      this.#show(text === undefined ? undefined : file, text);
+    } else {
+      this.#saved = undefined;
+      const what = text === undefined ? 'no longer exists' : 'now has another text';
+      this.#conflict = `The file ${file.name} ${what}. It was changed elsewhere, or restored from an earlier save.`;
+    }
+  }
+
+  /** @param {WorkingFile} file */
+  async #write(file) {
+    const text = this.#area.value;
+    const recoveries = this.#recoveries;
+    this.#saved = undefined;
+    await file.write(text);
+    this.#saved = text;
+    if (!this.#awaited) this.#recent.remember(file, recoveries);
+  }
+
+  /** Ends a conflict with the area's text. The file's may exist nowhere else either, so it gets a copy. */
+  async #keep() {
+    const file = this.#file;
+    if (!file) return;
+    const other = await file.read();
+    this.#backup = other && !file.isOwn(other) ? await file.backUp(other) : '';
+    file.known = other ?? '';
+    await this.#write(file);
+    this.#conflict = this.#failure = '';
+    this.#report();
+    this.#area.focus();
+  }
+
+  async #discard() {
+    const file = this.#elsewhere ? undefined : this.#file;
+    const text = await file?.read().catch(() => undefined); // the assignment may have closed
+    this.#show(text === undefined ? undefined : file, text);
+  }
+
+  /**
+   * Runs one task at a time.
    * @param {() => Promise<void>} task
    */
   #enqueue(task) {
-    return this.#queue = this.#queue.then(task).catch(() => {});
+    const done = this.#queue.then(task);
+    this.#queue = done.catch(() => {}); // the caller gets the error
+    return done;
   }
 
-  /** @param {string} text */
-  #report(text, failed = false) {
-    show(byID('saved'), text);
-    byID('saved').classList.toggle('bad', failed);
-    byID('reload').hidden = !failed;
+  #report() {
+    const isDraft = Boolean(this.#draft) && this.#name === this.#draft;
+    this.#awaited ||= isDraft;
+    const foreign = this.#elsewhere && `The file ${this.#name} belongs to the assignment that was open before.`;
+    const problem = this.dirty ? foreign || this.#conflict || this.#failure : '';
+    const abandoned = this.#awaited && !isDraft;
+    let state = isDraft ? 'Draft saved' : 'Saved';
+    if (this.#backup) state += `. The other text is in ${this.#backup}.`;
+    if (abandoned) state = 'Not applied';
+    if (this.dirty) state = problem ? 'Not saved' : 'Saving…';
+    show(byID('saved'), this.#file ? state : '');
+    byID('saved').classList.toggle('bad', Boolean(problem) || abandoned);
+    show(byID('unsaved-reason'), problem || (abandoned ? NOT_APPLIED : ''));
+    byID('unsaved').hidden = !problem && !abandoned;
+    byID('keep').hidden = !problem || problem !== this.#conflict;
+    byID('return').hidden = !problem || !foreign;
+    byID('download-text').hidden = byID('reload').hidden = !problem;
+  }
+
+  /** @param {number} delay */
+  #saveAfter(delay) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.save(), delay);
   }
 
   #edited() {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.save(), SAVE_DELAY);
-    this.#report('Saving…');
+    this.#backup = '';
+    this.#saveAfter(SAVE_DELAY);
+    this.#report();
   }
 }

@@ -35,6 +35,12 @@ export function nextAssignment(view) {
     .find(item => isOutstanding(item) && !item.a.exam)?.a;
 }
 
+/**
+ * Lessons and the manual refer to a built-in lesson by its number.
+ * @param {Scheduled} a
+ */
+const numberedTitle = a => /^\d+$/.test(a.name) ? a.title.replace(/^Lesson:/, `Lesson ${a.name}:`) : a.title;
+
 /** @param {Item[]} all */
 function describeProgress(all) {
   const items = all.filter(({ a, g }) => isRequired(a, g));
@@ -117,7 +123,7 @@ export class Home {
   /** @param {Item[]} items */
   #list(items) {
     return make('ul', {}, ...items.map(({ a, g, done }) => make('li', {},
-      make('div', {}, a.title, make('div', { className: 'soft small' }, describeDates(a, g))),
+      make('div', {}, numberedTitle(a), make('div', { className: 'soft small' }, describeDates(a, g))),
       make('span', { className: done ? 'badge done' : 'soft' }, (done ? '✓ ' : '') + describeGrade(g)),
       this.#action(a, g))));
   }
@@ -126,7 +132,7 @@ export class Home {
   #action(a, g) {
     /** @type {(text: string, action: () => unknown) => HTMLElement} */
     const button = (text, action) =>
-      make('button', { ariaLabel: `${text} ${a.title}`, onclick: guarded(action) }, text);
+      make('button', { ariaLabel: `${text} ${numberedTitle(a)}`, onclick: guarded(action) }, text);
     if (g.phase === 'open') return button(g.started ? 'Continue' : 'Start', () => this.#open(a.id));
     if (g.phase === 'unstarted') return button('Start…', () => startExam(a));
     const practicable = g.phase === 'closed' && a.kind === 'lesson' && a.opensAt <= this.#now;

@@ -89,26 +89,32 @@ class Splitter {
 // Each stop of F6, and the element that gets the focus there if it is not the pane itself.
 const STOPS = [
   ['#room header', '#assignment'], ['#instructions', '#text article:last-child'], ['#checks', ''],
-  ['#tools', '#files'], ['#drafting', '#save-draft'], ['#editor', '.cm-content'],
-  ['#screen', 'textarea'], ['#second', 'textarea'], ['#side', '[aria-selected=true]'],
+  ['#tools', '#files'], ['#unsaved', 'button:not([hidden])'], ['#drafting', '#save-draft'],
+  ['#editor', '.cm-content'], ['#screen', 'textarea'], ['#second', 'textarea'], ['#side', '[aria-selected=true]'],
 ];
 
-/** @param {KeyboardEvent} event */
-function switchPane(event) {
-  if (event.key !== 'F6') return;
-  event.preventDefault();
+/** @param {boolean} backward */
+function switchPane(backward) {
   const stops = STOPS.flatMap(([outer, inner]) => {
     const pane = document.querySelector(outer);
     const target = inner ? pane?.querySelector(inner) : pane;
     return pane?.clientHeight && target instanceof HTMLElement ? [{ pane, target }] : [];
   });
-  const at = stops.findIndex(({ pane }) => pane.contains(document.activeElement));
-  stops.at((at + (event.shiftKey ? -1 : 1)) % stops.length)?.target.focus();
+  const at = stops.findLastIndex(({ pane }) => pane.contains(document.activeElement)); // the innermost
+  stops.at(backward ? Math.max(at, 0) - 1 : (at + 1) % stops.length)?.target.focus();
 }
 
 export function setUpLayout() {
   for (const handle of document.querySelectorAll('div')) {
     if (handle.role === 'separator') new Splitter(handle);
   }
-  addEventListener('keydown', switchPane);
+  addEventListener('keydown', event => {
+    if (event.key !== 'F6') return;
+    event.preventDefault();
+    switchPane(event.shiftKey);
+  });
+  const ripple = byID('ripple', HTMLIFrameElement);
+  addEventListener('message', ({ source, data }) => { // from ../ripple.js
+    if (source === ripple.contentWindow && document.activeElement === ripple) switchPane(data === 'previous pane');
+  });
 }

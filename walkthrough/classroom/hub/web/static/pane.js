@@ -1,4 +1,5 @@
 // The instructions. They come from the student's container, so only harmless elements of them are copied.
+import { codeBlock, commandBlock } from './code-block.js';
 import { byID, call, make, preference } from './common.js';
 
 const TAGS = new Set('p h1 h2 h3 h4 pre code em strong ul ol li blockquote table thead tbody tr th td br hr'
@@ -39,10 +40,10 @@ const words = code => code.split(/(\s+)/)
   .flatMap(word => /^[^\s/]\S{0,25}$/.test(word) ? [make('span', { className: 'word' }, word)] : pathParts(word));
 
 /**
- * Continues a long line to the right of its own indentation, so that YAML keeps its shape.
- * @param {string} code
+ * Continues each long line of a report, such as a drill's review, to the right of its own indentation.
+ * @param {string} report
  */
-const wrappedLines = code => code.split(/(?<=\n)/).map(line => {
+const wrappedLines = report => report.split(/(?<=\n)/).map(line => {
   const span = make('span', { className: 'line' }, ...words(line));
   span.style.setProperty('--hang', `${line.search(/[^ -]|$/) + 2}ch`);
   return span;
@@ -201,8 +202,7 @@ export class Pane {
     if (tag === 'thead' && !from.textContent?.trim()) return '';
     if (from.className === 'command') {
       const command = (from.textContent ?? '').replace(/[^\P{Cc}\n]/gu, '');
-      const onclick = () => this.#paste(command);
-      return make('button', { className: 'command', title: 'Paste into the terminal', onclick }, ...words(command));
+      return commandBlock(command, this.#paste);
     }
     const to = tag === 'a' && WEB_ADDRESS.test(href) ? make('a', { href, target: '_blank', rel: 'noreferrer' })
       : document.createElement(TAGS.has(tag) ? tag : 'span');
@@ -210,7 +210,8 @@ export class Pane {
     if (to instanceof HTMLOListElement) to.start = Number(from.getAttribute('start') ?? 1);
     to.append(...this.#copyChildren(from));
     if (tag === 'code' && !from.closest('pre')) to.replaceChildren(...words(from.textContent ?? ''));
-    if (from.className.startsWith('language-')) to.replaceChildren(...wrappedLines(from.textContent ?? ''));
+    if (from.className === 'language-wrap') to.replaceChildren(...wrappedLines(from.textContent ?? ''));
+    if (tag === 'pre' && from.querySelector('code:not(.language-wrap)')) return codeBlock(to);
     return tag === 'table' ? make('div', { className: 'scroll' }, to) : to;
   }
 }

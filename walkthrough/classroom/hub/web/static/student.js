@@ -12,6 +12,7 @@ import { askForHelp, showReplies } from './replies.js';
 import { Side } from './side.js';
 import { Terminals } from './terminals.js';
 import { setUpTransfer } from './transfer.js';
+import { pathIn } from './working-file.js';
 
 /**
  * @import { View } from './common.js'
@@ -48,7 +49,7 @@ function resumesWork({ assignments, assignment, grades, groups, running, exam })
 class Room {
   terminals = new Terminals(() => this.#refreshSoon());
   screen = this.terminals.first;
-  #editor = new Editor(() => this.terminals.focus());
+  #editor = new Editor(() => this.terminals.focus(), assignment => this.#open(assignment));
   #checks = new Checks();
   #pane = new Pane(command => this.terminals.paste(command), () => {
     this.#checks.announce();
@@ -63,6 +64,7 @@ class Room {
   #view;
   #cluster = '';
   #link; // identifies the student
+  #unreachable = false; // as of the last request of a waiting page
   #attempts = 0;
   #reconnect = 0;
   #refresh = 0;
@@ -98,6 +100,8 @@ class Room {
     if (!this.#waiting || document.hidden && !before?.exam) return;
     /** @type {View | undefined} */
     const view = await call('view').catch(() => undefined);
+    if (view && this.#unreachable) show(byID('warning'), sentence(before?.warning ?? ''));
+    this.#unreachable = !view;
     if (view && this.#view === before) this.#showClass(view);
   }
 
@@ -151,24 +155,35 @@ class Room {
     byID('help').onclick = guarded(() => this.#view?.waiting ? call('help', { waiting: false }) : askForHelp());
     byID('guessing').onsubmit = event => {
       event.preventDefault();
-      const input = byID('guess', HTMLInputElement), guess = input.value;
-      input.value = '';
-      this.screen.terminal.focus();
-      guarded(() => call('action', { action: 'guess', guess }))();
+      guarded(() => this.#sendGuess())();
     };
+  }
+
+  async #sendGuess() {
+    const input = byID('guess', HTMLInputElement);
+    this.screen.terminal.focus();
+    try {
+      await call(pathIn(this.#editor.assignment, 'action'), { action: 'guess', guess: input.value });
+      input.value = '';
+    } catch (error) {
+      input.focus();
+      throw error;
+    }
   }
 
   /** @param {boolean} erase */
   async #restart(erase) {
     if (erase && !confirm('Delete your cluster and files for this assignment? Submissions are kept.')) return;
     byID('settings', HTMLDialogElement).close();
-    await call('restart', { erase });
+    if (!erase) await this.#editor.save();
+    await call(pathIn(this.#view?.assignment ?? 0, 'restart'), { erase });
+    if (erase) await this.#editor.forget();
     if (this.#waiting) this.#connect(); // an open socket reconnects by itself
   }
 
   /** @param {number} assignment */
   async #open(assignment, route = 'open') {
-    await this.#editor.close();
+    await this.#editor.leaveFor(assignment);
     byID('fresh').hidden = true;
     await call(route, { assignment });
     this.#showHome(false);
@@ -181,6 +196,8 @@ class Room {
     const live = () => {
       this.#attempts = 0;
       this.#state('');
+      show(byID('warning'), sentence(this.#view?.warning ?? '')); // that of a failed request no longer applies
+      this.#editor.setConnected(true);
       this.screen.sendSize();
       this.terminals.setRunning(true);
       if (document.activeElement === document.body) this.screen.terminal.focus();
@@ -193,6 +210,7 @@ class Room {
     this.#cluster = '';
     this.#side.showCluster('');
     this.terminals.setRunning(false);
+    this.#editor.setConnected(false);
     if (code === PAUSED) return this.#state(IDLE, 'Resume');
     if (code === CLOSED) {
       this.#state('This assignment has closed. Your work is saved.', 'Continue');
@@ -241,6 +259,7 @@ class Room {
     const before = this.#view, { status } = view;
     this.#showClass(view);
     this.#view = view;
+    this.#editor.showAssignment(view.assignment, /** @type {RecordView} */ (view).recovery?.times ?? 0);
     if (view.warning !== before?.warning) show(byID('warning'), sentence(view.warning));
     show(byID('watched'), view.watched ? 'Your teacher is watching your terminal' : '');
 
@@ -258,7 +277,9 @@ class Room {
     if (status.pane || view.assignment !== before?.assignment) {
       this.#pane.show(status.pane ?? [], inLesson && status.checks > 0 && !status.solved, view.assignment);
     }
-    this.#editor.showDraft(status.draft ?? '').catch(error => show(byID('warning'), sentence(error)));
+    if (status.cluster || view.assignment !== before?.assignment) { // otherwise the container has yet to report
+      this.#editor.showDraft(status.draft ?? '').catch(error => show(byID('warning'), sentence(error)));
+    }
 
     byID('side').hidden = byID('erasing').hidden = Boolean(view.exam);
     byID('ripple').hidden = kind.endsWith('drill') && !status.solved;
@@ -313,9 +334,11 @@ class Room {
   async #perform(action) {
     if (action === 'back' && !confirm('Undo all your changes since the exercise began?')) return;
     const counts = !this.#view?.status.solved && !document.querySelector('#practicing');
+    const noSolution = this.#view?.status.noSolution;
+    if (action === 'solution' && noSolution) throw new Error(noSolution);
     if (action === 'solution' && counts && !confirm(SOLUTION)) return;
     byID('actions').ariaBusy = 'true';
-    await call('action', { action }).finally(() => byID('actions').ariaBusy = null);
+    await call(pathIn(this.#editor.assignment, 'action'), { action }).finally(() => byID('actions').ariaBusy = null);
     if (action !== 'check') return;
     this.#pane.makeRoom();
     this.#checks.announce(); // even if nothing has changed
