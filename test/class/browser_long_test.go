@@ -21,7 +21,7 @@ func joinTab(t *testing.T, h *hub, name string) *tab {
 	b.press(strings.ToLower(h.code) + kb.Tab + name)
 	b.inspect("join")
 	b.press(kb.Enter)
-	b.see("#home", "Lesson: ReplicaSets")
+	b.see("#home", "Lesson 2: ReplicaSets")
 	b.reach("Tab", "#home li button")
 	b.press(kb.Enter)
 	b.see("#text", "You delete one of two pods")

@@ -28,9 +28,15 @@ const columnFaults = `(start => {
 	if (!heading || box(heading).top < pane.top || box(heading).bottom > pane.bottom) faults.push('hidden: ' + start);
 	const hidden = box(newest.lastElementChild).bottom - pane.bottom;
 	if (hidden > 0 && start !== 'Solved.') faults.push('the last ' + Math.ceil(hidden) + ' pixels are hidden');
-	for (const e of document.querySelectorAll('#instructions, #instructions *:not(.spoken, #checked)')) {
+	for (const e of document.querySelectorAll('#instructions, #instructions *:not(.spoken, #checked, .block *)')) {
 		const isCut = e.clientWidth > 0 && e.scrollWidth > e.clientWidth + 1;
 		if (isCut) faults.push('cut off: ' + e.textContent.slice(0, 80));
+	}
+	for (const code of document.querySelectorAll('#text pre, #text .command:not(:has(.continued))')) {
+		const range = document.createRange();
+		range.selectNodeContents(code.querySelector('code') ?? code);
+		const rows = new Set([...range.getClientRects()].filter(r => r.width).map(r => Math.round(r.bottom))).size;
+		if (rows > code.textContent.trimEnd().split('\n').length) faults.push('wrapped: ' + code.textContent);
 	}
 	faults.push(...$('#checks').innerText.match(/.*(\{"|\["|\\[rnt]).*/g) ?? []);
 	const [, passed, checks] = /(\d+) of (\d+) checks/.exec($('#position').innerText) ?? [0, 1, 1];

@@ -40,7 +40,7 @@ func (s *student) beginEdit() *draft {
 func (d *draft) replace(from, to string) {
 	d.t.Helper()
 	text := strings.Replace(d.text, from, to, 1)
-	d.must("file", map[string]string{"name": d.name, "text": text, "before": d.text})
+	d.must("file?assignment=1", map[string]string{"name": d.name, "text": text, "before": d.text})
 	d.text = text
 }
 
@@ -99,7 +99,8 @@ func TestInterruptedEditLosesNothing(t *testing.T) {
 	replaced.replace("mint", "red")
 	ada.must("restart", struct{}{})
 	ada.awaitClose()
-	ada.connect().awaitView(`"draft":""`)
+	ada.connect().awaitView("copy your changes from the file " + replaced.name)
+	ada.awaitView(`"draft":""`)
 	ada.expect("grep tea: "+replaced.name, "red")
 
 	ada.expect("KUBE_EDITOR='busybox sed -i s/mint/own/' kubectl edit configmap menu; "+tea, "edited\nown")

@@ -133,7 +133,7 @@ func TestHubHasWhatTheCourseNames(t *testing.T) {
 	for probe, path := range namedIn {
 		script += probe + " >/dev/null 2>&1 || echo '" + path + ": " + probe + "'\n"
 	}
-	ada.must("file", map[string]string{"name": "probes", "text": script + "command -v nano || echo done\n"})
+	ada.must("file?assignment=1", map[string]string{"name": "probes", "text": script + "command -v nano || echo done\n"})
 	ada.expect(". ./probes", "^done$")
 	ada.expect("kuberow ui", "Ripple tab")
 	if _, page := ada.send("docs/book.html", nil); !strings.Contains(page, "Open the playground") {
