@@ -81,6 +81,9 @@ func TestEveryMethodOfAClosedStoreFails(t *testing.T) {
 			for parameter := range function.Type().Ins() {
 				arguments = append(arguments, argumentOf(t, parameter, d.Revision()))
 			}
+			if function.Type().IsVariadic() {
+				arguments = arguments[:len(arguments)-1]
+			}
 			if function.Call(arguments)[results-1].IsNil() {
 				t.Error("it returned no error")
 			}
