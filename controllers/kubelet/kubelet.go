@@ -36,7 +36,7 @@ type Config struct {
 	Logger       *slog.Logger
 	// KeySeed makes the keys of pod certificates reproducible, for deterministic mode. nil: they are random.
 	KeySeed io.Reader
-	// NoProbeDelay ignores initialDelaySeconds, so that a test need not wait for pods that cannot fail.
+	// NoProbeDelay ignores the initialDelaySeconds of probes that pass by assumption, so that a test need not wait.
 	NoProbeDelay bool
 	// EarlyStartupProbes also tries a startup probe as soon as its delay is over, and ignores a failure then. A test
 	// whose clock stands still would otherwise wait forever for the first period.

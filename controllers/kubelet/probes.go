@@ -48,6 +48,7 @@ type probeState struct {
 	resting bool // simulated: it passes, and nothing has happened that could change that
 	held    bool // it has said all it will say of this attempt
 	early   bool // its next run precedes the regular ones, and counts only if it passes
+	hurried bool // its initial delay was skipped
 }
 
 // probeSpec finds the probe of a container.
@@ -99,7 +100,7 @@ func isStarted(s *corev1.ContainerStatus) bool { return s.Started != nil && *s.S
 func (k *Kubelet) newProbeState(pod *corev1.Pod, c *Container, kind probeKind, spec *corev1.Probe) *probeState {
 	p := &probeState{spec: spec, verdict: k.initialVerdict(pod, kind, c), due: c.Started.Add(initialDelay(spec))}
 	switch {
-	case k.NoProbeDelay:
+	case k.NoProbeDelay && k.driver.keepsReady():
 		p.due = c.Started
 	case kind == readinessProbe, k.driver.keepsReady():
 	case kind == startupProbe && k.EarlyStartupProbes:
@@ -185,6 +186,11 @@ func (k *Kubelet) probeOne(w *worker, pod *corev1.Pod, c specContainer, r *Conta
 	if waits || ending || w.stopped || p.busy || p.held || p.resting {
 		w.mu.Unlock()
 		return due
+	}
+	skipsDelay := k.NoProbeDelay && r.ProbesAssumed && kind != livenessProbe && p.run == 0
+	if skipsDelay && hasHandler(spec) && !p.hurried {
+		p.hurried = true
+		p.due = now
 	}
 	if p.due.After(now) {
 		defer w.mu.Unlock()

@@ -108,6 +108,8 @@ type Container struct {
 
 	// NotSimulated is why a simulated container in StateRunning has no result. Its status shows it as waiting.
 	NotSimulated string
+	// ProbesAssumed means that a simulated container's program does not run, and its probes pass.
+	ProbesAssumed bool `json:"-"`
 
 	User       *corev1.LinuxContainerUser // nil when not known
 	StopSignal string                     // SIGTERM; "" when not known

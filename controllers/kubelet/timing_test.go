@@ -133,3 +133,12 @@ func TestSidecarDoesNotWaitForOneThatNeverStarted(t *testing.T) {
 	s.run(time.Second)
 	s.expect(s.state(), "Deleted")
 }
+
+func TestOnlyAnAssumedProbeSkipsItsDelay(t *testing.T) {
+	const probe = ", readinessProbe: {initialDelaySeconds: 30, " + probesPort80 + "}"
+	for image, want := range map[string]string{"example.com/shop": "^(0 Unready, )?0 Ready$", "nginx": "^0 Unready, 30 Ready$"} {
+		s := startPod(t, false, "image: "+image+probe, "")
+		s.k.NoProbeDelay = true
+		s.expect(s.timeline(time.Minute), want)
+	}
+}

@@ -22,7 +22,7 @@ type Flags struct {
 	DataDir         string
 	Ephemeral       bool      // DataDir is a new temporary directory, which is removed with the cluster
 	Deterministic   string    // a seed: the same commands give the same rows; empty for a real run
-	KeysFromSeed    bool      // only for a recording that may contain the certificates and tokens of its seed
+	KeysFromSeed    bool      // only for tests that compare certificates and tokens
 	Clock           time.Time // where the cluster's clock starts; zero continues it, or uses this machine's time
 	UnsafeNoFsync   bool      // a power cut may lose the newest writes, or the file
 	RetainRevisions int64
@@ -88,8 +88,7 @@ type Flags struct {
 	Isolated         bool     // objects cannot make the server connect outside the cluster, or open host ports
 	AddOns           bool     // with SystemPods: add kube-proxy and a Corefile, as NodeNames does too
 	HideCauses       bool     // with SystemPods: do not tell clients which component or file is broken
-	InertPods        bool     // in ready mode, run only trivial commands, as recordings of format 1 expect
-	NoProbeDelay     bool     // ignore probes' initialDelaySeconds
+	NoProbeDelay     bool     // ignore the initialDelaySeconds of probes that pass by assumption
 	Real             RealFlags
 
 	// LazyViews installs the SQL views only for the first Table response or call of Cluster.Database. It is for a
@@ -103,6 +102,8 @@ type Flags struct {
 	NeverReady func(pod *corev1.Pod, container string) bool
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
+	// StandIn, if set, is called for each simulated container, probe or hook that does not run.
+	StandIn func(description string)
 	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
 	AssumeDownload func(host string) bool
 	// Images are the servers that a lab describes. They apply to containers without a command or arguments.

@@ -123,6 +123,9 @@ func (a *action) exited(e kernel.Exit) {
 func (a *action) assume(what string) {
 	a.container.notSimulated(what, "the "+strings.ToLower(a.Name[:1])+a.Name[1:]+" is assumed to succeed")
 	a.guessedHook(what)
+	if !a.container.replaced {
+		a.container.reportStandIn("a probe or hook of container")
+	}
 	a.finish(nil, true)
 }
 

@@ -66,13 +66,12 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 	if c.failsAsDatabase(config) {
 		return nil
 	}
-	if addon := addons.Of(c.Image); addon != "" && !c.trivial && !r.config.Inert {
+	if addon := addons.Of(c.Image); addon != "" && !c.trivial {
 		c.substitute(addon)
 		return nil
 	}
 	commandUnknown := !c.image.Known && !c.isDescribed() && len(config.Command)+len(config.Args) == 0
-	inert := r.config.Inert && !c.trivial
-	if commandUnknown || inert || c.isDescribedTask() {
+	if commandUnknown || c.isDescribedTask() {
 		c.log.note(c.Started, fmt.Sprintf("simulated: container %s of pod %s/%s, image %s: "+
 			"nothing runs, this line is all there is", c.Name, c.pod.spec.Namespace, c.pod.spec.Name, c.Image))
 		c.fallBack("the image " + c.Image)
@@ -286,6 +285,7 @@ func (c *container) substitute(addon addons.Addon) {
 // standIn replaces the container's processes with a server that answers on its ports. Its files stay.
 func (c *container) standIn() {
 	c.replaced = true
+	c.reportStandIn("container")
 	if c.processes.Main() != nil {
 		config := c.processes.ContainerConfig
 		config.SharePIDs = c.pod.pause

@@ -183,7 +183,7 @@ func (c *container) stopIsFailure() bool {
 	switch {
 	case c.suspended || c.NotSimulated != "":
 		return true
-	case routine || c.pod.runtime.config.Inert:
+	case routine:
 		return false
 	}
 	return once || !c.pinned && !c.pod.runtime.config.KeepReady

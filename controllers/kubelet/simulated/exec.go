@@ -12,15 +12,8 @@ import (
 	"kuberow/controllers/kubelet/simulated/internal/kernel"
 )
 
-// errInert is the error of Exec with [Config.Inert]. Recordings contain its text.
-var errInert = errors.New("cannot exec: this pod is simulated, no process runs in it; " +
-	"start kuberow with --container-runtime docker for real containers")
-
 // Exec runs a command in a container. If the client disconnects, the command is killed.
 func (r *Runtime) Exec(ctx context.Context, id string, args []string, streams kubelet.Streams) error {
-	if r.config.Inert {
-		return errInert
-	}
 	code, err := r.execute(ctx, args, streams, func() (*kernel.Container, error) {
 		c := r.containers[id]
 		switch {

@@ -64,3 +64,10 @@ func (a *action) guessedHook(what string) {
 		a.container.guessed(a.container.guessOfFiles(what+" of a postStart hook"), "")
 	}
 }
+
+// reportStandIn leaves out the pod, whose name may be random.
+func (c *container) reportStandIn(part string) {
+	if report := c.pod.runtime.config.StandIn; report != nil {
+		report(part + " " + c.Name + " (" + c.Image + ")")
+	}
+}

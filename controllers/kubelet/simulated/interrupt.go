@@ -23,7 +23,7 @@ const (
 // isInterrupted reports whether a restored container was running a script in the simulator.
 func (c *container) isInterrupted(config kubelet.ContainerConfig) bool {
 	r := c.pod.runtime
-	ranHere := strings.HasPrefix(c.ID, Name+"://") && !r.config.Inert && addons.Of(c.Image) == ""
+	ranHere := strings.HasPrefix(c.ID, Name+"://") && addons.Of(c.Image) == ""
 	return !r.config.RepeatScripts && ranHere && c.NotSimulated == "" && runsScript(config) && !isTrivial(config)
 }
 

@@ -75,7 +75,9 @@ func (p *pod) sandbox() kubelet.Sandbox {
 		s.IPs = []string{p.ip.String()}
 	}
 	for _, c := range p.containers {
-		s.Containers = append(s.Containers, c.Container)
+		status := c.Container
+		status.ProbesAssumed = c.replaced && c.pinned
+		s.Containers = append(s.Containers, status)
 	}
 	for c := range p.running {
 		if c.planned != nil {

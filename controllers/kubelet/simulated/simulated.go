@@ -38,7 +38,6 @@ type Config struct {
 	Clock     clock.PassiveClock
 	PodCIDR   string
 	KeepReady bool // probes and hooks succeed, and only trivial commands exit
-	Inert     bool // with KeepReady: other commands do not run, and exec fails
 	Imported  bool // pod addresses may be another cluster's, so none is tried on this machine
 	Isolated  bool // likewise, because a script may have written the status that an address was restored from
 	Hints     bool // a placeholder explains its responses and refusals to every client, not only to browsers
@@ -51,6 +50,8 @@ type Config struct {
 	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
 	// succeeds without having run, and must not call the Runtime.
 	SkippedTest func(description string)
+	// StandIn, if set, is called for each container, probe or hook that does not run. It must not call the Runtime.
+	StandIn func(description string)
 	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
 	AssumeDownload func(host string) bool
 	// Images are the servers that a lab describes. They apply to containers without a command or arguments.
