@@ -34,7 +34,7 @@ func (s ExitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)
 // All gives the commands.
 func All() []*cobra.Command {
 	return []*cobra.Command{
-		serve(), lessonCommand(), labCommand(), kubectlCommand(), sqlCommand(), rippleCommand(), why(), history(), watchCommand(), wireCommand(), replay(),
+		serve(), lessonCommand(), labCommand(), kubectlCommand(), sqlCommand(), rippleCommand(), why(), history(), watchCommand(), wireCommand(), replayCommand(),
 		at(), diff(), fork(), export(), snapshotCommand(), clock(), compact(), controllersCommand(), clusterCommand(), memberCommand(), raftCommand(), fail(),
 		urlCommand(), testCommand(), roleCommand(), traceCommand(), importCommand(), drillCommand(), nodeCommand(), classCommand(),
 		etcdCommand(), envtestCommand(), check(), downCommand(), installCommand(), sshCommand(), version(),

@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"kuberow/golden/replay"
 	"kuberow/golden/wire"
 	"kuberow/internal/base/screen"
 	"kuberow/server"
@@ -54,8 +55,9 @@ Tokens and Secret values are masked. Passwords stored elsewhere are not, so revi
 			s := wire.NewScreen(c.ErrOrStderr(), args)
 			s.Screen, s.Shared = screen.Of(c.ErrOrStderr()), sameFile(os.Stdout, os.Stderr)
 			s.Whole, s.Bytes, s.Ripple = whole, field, own
+			run := replay.Command{Screen: s, Config: config, Record: record}
 			if record != "" {
-				s.PodSimulation = podSimulationOf(c.Context(), config)
+				run.PodSimulation = podSimulationOf(c.Context(), config)
 			}
 			if sql {
 				if !own {
@@ -70,7 +72,7 @@ Tokens and Secret values are masked. Passwords stored elsewhere are not, so revi
 			if err != nil {
 				return err
 			}
-			exit, err := s.Run(c.Context(), config, cmd, record)
+			exit, err := run.Run(c.Context(), cmd)
 			if err == nil && exit != 0 {
 				return ExitStatus(exit)
 			}

@@ -2,7 +2,7 @@
 
 package cli_test
 
-// These tests are here, and not in golden/wire, so that the short suite need not link that package's tests.
+// These tests are here, and not in golden/replay, so that the short suite need not link that package's tests.
 
 import (
 	"fmt"

@@ -5,13 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/rogpeppe/go-internal/txtar"
+	"k8s.io/apimachinery/pkg/util/wait"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"kuberow/golden/wire"
@@ -23,7 +26,8 @@ type session struct {
 	namespace string
 	proxy     *wire.Proxy
 	notes     notes
-	shell     wire.Shell
+	dir       string
+	env       []string
 }
 
 // openSession makes a session in an empty directory against the server of a kubeconfig.
@@ -31,44 +35,77 @@ func openSession(dir, kubectl, namespace string, config *clientcmdapi.Config, fi
 	for i := range files {
 		files[i].Data = []byte(inNamespace(string(files[i].Data), namespace))
 	}
-	s := &session{namespace: namespace}
+	s := &session{namespace: namespace, dir: dir}
 	proxy, err := wire.Open(config, &s.notes)
 	if err != nil {
 		return nil, err
 	}
 	kubeconfig, err := proxy.Kubeconfig()
 	bin := filepath.Join(dir, ".bin")
-	err = errors.Join(err, wire.WriteFiles(dir, files), os.MkdirAll(bin, 0o755), os.MkdirAll(filepath.Join(dir, ".tmp"), 0o755),
+	err = errors.Join(err, txtar.Write(&txtar.Archive{Files: files}, dir), os.MkdirAll(bin, 0o755), os.MkdirAll(filepath.Join(dir, ".tmp"), 0o755),
 		os.WriteFile(filepath.Join(dir, ".kubeconfig"), kubeconfig, 0o600), os.Symlink(kubectl, filepath.Join(bin, "kubectl")))
 	if err != nil {
 		proxy.Close()
 		return nil, fmt.Errorf("prepare session: %w", err)
 	}
-	s.proxy, s.shell = proxy, wire.Shell{Dir: dir, Env: []string{
+	for _, f := range files { // some are scripts
+		err = errors.Join(err, os.Chmod(filepath.Join(dir, f.Name), 0o755))
+	}
+	s.proxy = proxy
+	s.env = []string{
 		"PATH=" + bin + ":/usr/local/bin:/usr/bin:/bin", // never the caller's: kubectl lists the plugins it finds there
 		"HOME=" + dir, "TMPDIR=" + filepath.Join(dir, ".tmp"), "TZ=UTC", "LC_ALL=C",
 		"KUBECONFIG=" + filepath.Join(dir, ".kubeconfig"), "GOGC=" + os.Getenv("GOGC"),
-	}}
-	return s, nil
+	}
+	return s, err
+}
+
+// shell runs a command line, whose standard output and error come as one text.
+func (s *session) shell(ctx context.Context, command string) (out string, exit int, err error) {
+	var text strings.Builder
+	cmd := exec.Command("sh", "-c", command)
+	cmd.Dir = s.dir
+	cmd.Env = s.env
+	cmd.Stdout = &text
+	cmd.Stderr = &text
+	cmd.WaitDelay = time.Second
+	exit, err = wire.Wait(ctx, cmd)
+	return text.String(), exit, errors.Join(err, ctx.Err())
+}
+
+// until repeats a command line until it succeeds.
+func (s *session) until(ctx context.Context, command string) error {
+	var last string
+	err := wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(ctx context.Context) (bool, error) {
+		out, exit, err := s.shell(ctx, command)
+		if err == nil {
+			last = out
+		}
+		return exit == 0 && err == nil, err
+	})
+	if err != nil {
+		return fmt.Errorf("wait for %q: %w\n%s", command, err, last)
+	}
+	return nil
 }
 
 // run executes a step, for which it has patience, and returns what it did, with names for what differs from run to run; nil for a "!" step.
-func (s *session) run(ctx context.Context, step *wire.Step) (*wire.Recording, error) {
+func (s *session) run(ctx context.Context, step *transcriptStep) (*commandResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	command := inNamespace(step.Command, s.namespace)
 	if step.Until {
-		return nil, s.shell.Until(ctx, command)
+		return nil, s.until(ctx, command)
 	}
 	s.notes.take()
-	out, exit, err := s.shell.Run(ctx, command)
+	out, exit, err := s.shell(ctx, command)
 	if err != nil {
 		return nil, fmt.Errorf("run %q: %w\n%s", step.Command, err, out)
 	}
 	out = regexp.MustCompile(`(?m)^Warning: kuberow: .*\n`).ReplaceAllString(out, "") // upstream sends no hints
-	r := &wire.Recording{Exit: exit}
+	r := &commandResult{Exit: exit}
 	for _, line := range s.notes.take() {
-		r.Requests = append(r.Requests, wire.Entry{Text: []string{s.normalize(line)}})
+		r.Requests = append(r.Requests, s.normalize(line))
 	}
 	if text := strings.TrimRight(s.normalize(out), "\n"); text != "" {
 		for _, line := range strings.Split(text, "\n") {
@@ -89,11 +126,11 @@ func inNamespace(text, namespace string) string {
 }
 
 func (s *session) normalize(text string) string {
-	text = strings.ReplaceAll(text, s.shell.Dir, "<dir>")
+	text = strings.ReplaceAll(text, s.dir, "<dir>")
 	if s.namespace != "default" {
 		text = strings.ReplaceAll(text, s.namespace, "default")
 	}
-	return new(wire.Names).Replace(text)
+	return maskVarying(text)
 }
 
 // notes is a witness that keeps each exchange in one line. A request whose client has gone before the answer came says so.

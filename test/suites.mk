@@ -38,7 +38,7 @@ COMPAT_PACKAGES = $(sort $(patsubst %/,./%,$(dir $(shell git grep -l --untracked
 
 # make test and make test-long share no test, and together they run this module's other tests that need no build tag.
 # Linking a test costs about as much as running it, so they divide the packages, and only a few packages by name.
-LONG_TREES = ./test/... ./golden/cluster ./golden/wire ./walkthrough/... ./server/... ./docker \
+LONG_TREES = ./test/... ./golden/cluster ./golden/replay ./golden/wire ./walkthrough/... ./server/... ./docker \
 	./controllers/internal/reconcile ./api/etcd ./api/openapi ./raftlog/... ./hack/affected ./hack/site
 # These have quick unit tests that cost more to link than to run. The short suite reaches their code through a server.
 UNIT_TREES = ./api/auth/bootstrap/... ./api/discovery ./api/kinds/... ./api/oldest ./api/rest/internal/... ./api/stream ./api/wire \
@@ -79,7 +79,7 @@ TEACHING = ./test/class ./walkthrough/classroom/lab ./walkthrough/classroom/mani
 PART_teaching-a = -skip $(NOT_LONG)'|^Test[M-Z]' $(TEACHING)
 PART_teaching-m = -skip $(NOT_LONG)'|^([^T]|Test[^M-Z])' $(TEACHING)
 PART_pods = -skip $(NOT_LONG) $(call long,./docker ./golden/cluster ./test/...,./test $(TEACHING))
-PART_walkthrough = -skip $(NOT_LONG) $(call long,./golden/wire ./walkthrough/...,$(TEACHING) $(UNIT_TREES) $(ON_CLUSTERS))
+PART_walkthrough = -skip $(NOT_LONG) $(call long,./golden/replay ./golden/wire ./walkthrough/...,$(TEACHING) $(UNIT_TREES) $(ON_CLUSTERS))
 PART_units = -skip $(NOT_LONG) $(call long,$(UNIT_TREES))
 PART_server = -skip $(NOT_LONG) $(call long,./api/... ./controllers/... ./hack/... ./raftlog/... ./server/... $(ON_CLUSTERS),$(UNIT_TREES))
 # The part walkthrough would take too long with these.
@@ -217,7 +217,7 @@ linear: ## Check linearizability under faults for 30 minutes; KUBEROW_SEED repea
 	KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
 
 FUZZTIME ?= 10s
-FUZZED ?= api api/auth api/wire controllers/kubelet/simulated/internal/images controllers/kubelet/simulated/internal/nginxconf controllers/kubelet/simulated/internal/shell walkthrough/inspect/importer walkthrough/inspect/importer/dump walkthrough/classroom/scenario/markup walkthrough/classroom/syllabus raftlog sqlstore walkthrough/classroom/lab golden/wire golden/internal/recording
+FUZZED ?= api api/auth api/wire controllers/kubelet/simulated/internal/images controllers/kubelet/simulated/internal/nginxconf controllers/kubelet/simulated/internal/shell walkthrough/inspect/importer walkthrough/inspect/importer/dump walkthrough/classroom/scenario/markup walkthrough/classroom/syllabus raftlog sqlstore walkthrough/classroom/lab golden/replay golden/internal/recording
 fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 	@set -e; mkdir -p bin/fuzz; for pkg in $(FUZZED); do \
 		binary=$(CURDIR)/bin/fuzz/$$(echo $$pkg | tr / -).test; go test -c -fuzz Fuzz -o $$binary ./$$pkg; \
@@ -266,6 +266,7 @@ recordings: reference $(KUBECTL) ## Record golden/recordings from upstream, and 
 	mkdir -p bin/path && ln -sf ../kubectl-1.37 bin/path/kubectl
 	[ -e golden/recordings/upstream.txt ] || cp golden/recordings/kuberow.txt golden/recordings/upstream.txt
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" --update golden/recordings/upstream.txt'
+	rm -f golden/recordings/upstream.txt.orig
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" golden/recordings/kuberow.txt'
 
 demo: bin/kuberow ## Record docs/demo.svg, the tutorial's animation, from a real run (Linux; uses port 6443)

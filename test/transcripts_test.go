@@ -16,7 +16,6 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"kuberow/golden/wire"
 	"kuberow/test/e2e"
 )
 
@@ -122,7 +121,7 @@ func runTranscript(t *testing.T, file, kubectl, version, kuberow string, day str
 	if err != nil {
 		t.Fatal(err)
 	}
-	transcript, err := wire.Parse(string(archive.Comment))
+	transcript, err := parseTranscript(string(archive.Comment))
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
@@ -133,7 +132,7 @@ func runTranscript(t *testing.T, file, kubectl, version, kuberow string, day str
 	}
 	defer session.proxy.Close()
 	for _, command := range prepare(namespace) {
-		if _, err := session.run(t.Context(), &wire.Step{Command: command, Until: true}); err != nil {
+		if _, err := session.run(t.Context(), &transcriptStep{Command: command, Until: true}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -166,9 +165,9 @@ func runTranscript(t *testing.T, file, kubectl, version, kuberow string, day str
 }
 
 // difference shows two recordings as Agrees compares them, - wanted, + got.
-func difference(want, got *wire.Recording) string {
+func difference(want, got *commandResult) string {
 	var w, g strings.Builder
-	for r, b := range map[*wire.Recording]*strings.Builder{want: &w, got: &g} {
+	for r, b := range map[*commandResult]*strings.Builder{want: &w, got: &g} {
 		r.Sorted(b)
 	}
 	return cmp.Diff(strings.Split(w.String(), "\n"), strings.Split(g.String(), "\n"))

@@ -63,9 +63,6 @@ const asBefore = ": as before"
 // object tells an object: what the server made of one that was sent, what changed in one that was seen, the name of any other.
 func (t *teller) object(r *reading, o object, s style) []string {
 	title := text(o, "kind") + " " + text(o, "metadata", "name")
-	if uid := text(o, "metadata", "uid"); s.file && uid != "" {
-		title += ", uid " + uid
-	}
 	if version := text(o, "metadata", "resourceVersion"); version != "" {
 		title += ", resourceVersion " + version
 	}
@@ -74,8 +71,6 @@ func (t *teller) object(r *reading, o object, s style) []string {
 	switch {
 	case sent != nil && text(sent, "kind") == text(o, "kind") && r.Method != http.MethodGet && r.Method != http.MethodDelete:
 		return append([]string{title}, asSent(sent, o, s)...)
-	case before != nil && s.strict:
-		return append([]string{title}, limit(changeLines(requestedChanges(r, before, o)), s)...)
 	case before != nil && text(before, "metadata", "resourceVersion") == text(o, "metadata", "resourceVersion"):
 		return []string{title + asBefore}
 	case before != nil:
@@ -91,14 +86,14 @@ func asSent(sent, got object, s style) []string {
 	for _, f := range changes(sent, got) {
 		if f.Was == "" || f.Was == "{}" || f.Was == "[]" {
 			more++
-		} else if !s.strict || !strings.HasPrefix(f.Path, "status.") { // controllers change the status at any time
+		} else {
 			changed = append(changed, f)
 		}
 	}
 	var lines []string
 	if len(changed) == 0 {
 		lines = []string{"as sent"}
-		if more > 0 && !s.file {
+		if more > 0 {
 			lines[0] += ", and " + ripple.Count(more, "field") + " more"
 		}
 	}
@@ -184,9 +179,6 @@ func limit(lines []string, s style) []string {
 	}
 	rest := len(lines) - fewLines
 	lines = lines[:fewLines:fewLines]
-	if s.file { // what is not said is not compared
-		return lines
-	}
 	return append(lines, "and "+ripple.Count(rest, "other line"))
 }
 

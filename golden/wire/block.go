@@ -19,8 +19,6 @@ import (
 //	< 200 OK                                                          7.9 kB    8 ms
 //	    Table of 9 columns and 2 rows, resourceVersion 63
 //	= SELECT * FROM pods WHERE namespace = 'default'
-//
-// On a screen and in a file it is the same text, but for bytes, times and counts.
 type Block struct {
 	Asked    string   // GET /api/v1/...; "" for what came through an answer that stays open
 	Said     []string // below it
@@ -31,18 +29,16 @@ type Block struct {
 	Row      []string // the database's part: the query or row, and what it changed
 }
 
-// style is what differs between a screen and a file.
+// style is how much a screen shows.
 type style struct {
-	width  int
-	file   bool
-	strict bool   // a file of format 2
-	whole  bool   // nothing is folded
-	bytes  string // the field that is shown byte by byte
+	width int
+	whole bool   // nothing is folded
+	bytes string // the field that is shown byte by byte
 }
 
 const indent = "    "
 
-// Lines gives the text. Columns at the right are for a screen.
+// Lines gives the text.
 func (b *Block) Lines(s style) []string {
 	var lines []string
 	below := func(texts []string) {
@@ -54,7 +50,7 @@ func (b *Block) Lines(s style) []string {
 		path, query, _ := strings.Cut(b.Asked, "?")
 		head := "> " + b.Asked
 		if len(b.Said)+len(b.Told)+len(b.Row) == 0 && b.Answered != "" {
-			if one := head + " -> " + b.Answered; s.file || utf8.RuneCountInString(one) <= s.width-columns {
+			if one := head + " -> " + b.Answered; utf8.RuneCountInString(one) <= s.width-columns {
 				return []string{right(one, "", b.Took, s)}
 			}
 		}
@@ -85,7 +81,7 @@ const columns = 16
 
 func right(line, size, took string, s style) string {
 	line = screen.Plain(line)
-	if s.file || took == "" {
+	if took == "" {
 		return line
 	}
 	gap := max(s.width-columns-utf8.RuneCountInString(line), 1)
@@ -137,7 +133,7 @@ func readable(uri string) string {
 var ids = lazyregexp.New(`\b([0-9a-f]{4})[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b|\b([0-9a-fA-F]{4})[0-9a-fA-F]{28,}\b`)
 
 func (s *style) ids(text string) string {
-	if s.file || s.whole {
+	if s.whole {
 		return text
 	}
 	return ids().ReplaceAllString(text, "$1$2…")

@@ -17,8 +17,8 @@ const (
 	anonymous = "kuberow-wire-anonymous" // the user of a context that has none
 )
 
-// directKubeconfig is Kubeconfig with the addresses of direct listeners, which it opens.
-func (p *Proxy) directKubeconfig() ([]byte, error) {
+// DirectKubeconfig is Kubeconfig with the addresses of direct listeners, which it opens.
+func (p *Proxy) DirectKubeconfig() ([]byte, error) {
 	config := p.config.DeepCopy()
 	listeners := map[string]string{} // by the server's scheme, host and port
 	for _, c := range config.Clusters {
@@ -46,7 +46,7 @@ func (p *Proxy) directKubeconfig() ([]byte, error) {
 // because kubectl caches discovery by address. The range is below those of node ports and ephemeral ports.
 func (p *Proxy) listenDirect(server string) (address string, err error) {
 	port := 20000 + int(crc32.ChecksumIEEE([]byte(server))%10000)
-	listener, err := p.listen(server, port, p.tunnels.closed)
+	listener, err := p.endpoint.listen(server, port, p.tunnels.closed)
 	if err != nil {
 		return "", err
 	}
@@ -72,6 +72,6 @@ func (p *Proxy) serverBehind(direct string) (string, error) {
 // of the client's own is left to the server to check, unless that would lend the client the user's own proxy.
 func (p *Proxy) admitsDirect(r *http.Request, server string) bool {
 	given := r.Header.Get("Authorization")
-	return strings.HasPrefix(given, "Bearer "+p.password+".") ||
+	return strings.HasPrefix(given, "Bearer "+p.endpoint.password+".") ||
 		given != "" && p.config.Clusters[p.upstream.clusterAt(server)].ProxyURL == ""
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -12,9 +13,9 @@ import (
 	"kuberow/internal/base/lazyregexp"
 )
 
-// An endpoint is what a kubeconfig says about a proxy: its password, certificate and ports. One proxy after another can
+// An Endpoint is what a kubeconfig says about a proxy: its password, certificate and ports. One proxy after another can
 // serve it, so a kubeconfig that one command has changed or copied still works in the next.
-type endpoint struct {
+type Endpoint struct {
 	password string
 	key      *certificate
 	ports    map[string]*tunnels // by the URL of the server that a direct listener stands for, or ownPort
@@ -25,22 +26,23 @@ type endpoint struct {
 // ownPort is the key of the port that a kubeconfig's proxy-url names.
 const ownPort = ""
 
-func newEndpoint(config *clientcmdapi.Config) (*endpoint, error) {
+// NewEndpoint makes up the credentials for the servers of a kubeconfig.
+func NewEndpoint(config *clientcmdapi.Config) (*Endpoint, error) {
 	key, err := newCertificate(hosts(config))
 	if err != nil {
 		return nil, err
 	}
-	return (&endpoint{password: strings.ToLower(rand.Text()), key: key}).withNewPorts(), nil
+	return (&Endpoint{password: strings.ToLower(rand.Text()), key: key}).withNewPorts(), nil
 }
 
 // withNewPorts returns an endpoint that accepts the same credentials.
-func (e *endpoint) withNewPorts() *endpoint {
-	return &endpoint{password: e.password, key: e.key, ports: map[string]*tunnels{}, closed: make(chan struct{})}
+func (e *Endpoint) withNewPorts() *Endpoint {
+	return &Endpoint{password: e.password, key: e.key, ports: map[string]*tunnels{}, closed: make(chan struct{})}
 }
 
 // listen returns a listener that accepts a port's connections until done is closed. The port itself stays open. If it
 // is new, it gets the preferred number unless that is taken.
-func (e *endpoint) listen(name string, preferred int, done <-chan struct{}) (net.Listener, error) {
+func (e *Endpoint) listen(name string, preferred int, done <-chan struct{}) (net.Listener, error) {
 	if e.ports[name] == nil {
 		socket, err := net.Listen("tcp", net.JoinHostPort(loopback, strconv.Itoa(preferred)))
 		if err != nil {
@@ -69,19 +71,23 @@ func acceptAll(listener net.Listener, handle func(net.Conn)) {
 
 var loopbackAddress = lazyregexp.New(`127\.0\.0\.1:\d+`)
 
-// redirect replaces the addresses of e in a kubeconfig with those of another endpoint for the same servers.
-func (e *endpoint) redirect(kubeconfig []byte, to *endpoint) []byte {
+// Token returns what a command's kubeconfig has in place of a user's credentials.
+func (e *Endpoint) Token(user string) string { return e.password + "." + url.PathEscape(user) }
+
+// Redirect replaces the addresses of e in a kubeconfig with those of another proxy for the same servers.
+func (e *Endpoint) Redirect(kubeconfig []byte, to *Proxy) []byte {
 	return loopbackAddress().ReplaceAllFunc(kubeconfig, func(address []byte) []byte {
 		for name, port := range e.ports {
 			if port.address.String() == string(address) {
-				return []byte(to.ports[name].address.String())
+				return []byte(to.endpoint.ports[name].address.String())
 			}
 		}
 		return address
 	})
 }
 
-func (e *endpoint) close() {
+// Close frees the ports.
+func (e *Endpoint) Close() {
 	close(e.closed)
 	for _, socket := range e.sockets {
 		_ = socket.Close() // nothing is buffered

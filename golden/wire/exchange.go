@@ -7,9 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"kuberow/golden/internal/recording"
-	"kuberow/internal/base/clusterenv"
 )
 
 // Exchange is a request and its answer. Who is told of it reads it while it passes: what has not come yet is zero.
@@ -23,12 +20,8 @@ type Exchange struct {
 	Ended       time.Time // when all of it had
 	Err         error     // why no answer came
 
-	background bool // a background command of a recording sent it
-	unread     bool // no witness needs the response's body, so it is only counted
-
-	home  *clusterenv.Home // of the command that sent it
-	user  string           // of the kubeconfig, if the proxy has taken its token out of the request
-	input *recording.Input // of exec or attach, once an observer collects it
+	User   string // of the kubeconfig, if the proxy has taken its token out of the request
+	Unread bool   // a witness sets it in Began if no witness needs the response's body, which is then only counted
 }
 
 // Message is one half of an exchange.
@@ -38,6 +31,9 @@ type Message struct {
 	Body   []byte // unpacked; nil when it was too long to be read along
 	Long   bool   // there was more than Body has
 }
+
+// Decode returns the body as JSON has it, or nil.
+func (m Message) Decode() any { return Decode(mediaType(m.Header), m.Body) }
 
 // Event is what came through an answer that stays open.
 type Event struct {
@@ -64,28 +60,29 @@ type Witness interface {
 	Ended(*Exchange)
 }
 
-// path is the URI without its query.
-func (e *Exchange) path() string {
+// Path is the URI without its query.
+func (e *Exchange) Path() string {
 	path, _, _ := strings.Cut(e.URI, "?")
 	return path
 }
 
 // discovery says whether a request asks what a server has.
 func (e *Exchange) discovery() bool {
-	names := strings.Split(strings.Trim(e.path(), "/"), "/")
+	names := strings.Split(strings.Trim(e.Path(), "/"), "/")
 	return names[0] == "api" && len(names) <= 2 || names[0] == "apis" && len(names) <= 3
 }
 
-func (e *Exchange) schemas() bool { return strings.HasPrefix(e.path(), "/openapi/") }
+// Schemas reports whether a request asks for an OpenAPI document.
+func (e *Exchange) Schemas() bool { return strings.HasPrefix(e.Path(), "/openapi/") }
 
-// general says whether the answer is about what a server can do, not about what it holds.
-func (e *Exchange) general() bool { return e.discovery() || e.schemas() }
+// General says whether the answer is about what a server can do, not about what it holds.
+func (e *Exchange) General() bool { return e.discovery() || e.Schemas() }
 
 // secret says whether a request is about Secrets.
-func (e *Exchange) secret() bool { return slices.Contains(strings.Split(e.path(), "/"), "secrets") }
+func (e *Exchange) secret() bool { return slices.Contains(strings.Split(e.Path(), "/"), "secrets") }
 
-// stays says whether the answer is a stream that ends when somebody wants it to.
-func (e *Exchange) stays() bool {
+// Stays says whether the answer is a stream that ends when somebody wants it to.
+func (e *Exchange) Stays() bool {
 	_, query, _ := strings.Cut(e.URI, "?")
 	for term := range strings.SplitSeq(query, "&") {
 		switch strings.ToLower(term) { // Python sends True
@@ -93,12 +90,15 @@ func (e *Exchange) stays() bool {
 			return e.Status == http.StatusOK
 		}
 	}
-	return e.Status == http.StatusSwitchingProtocols || strings.Contains(e.path(), "/watch/") && e.Status == http.StatusOK
+	return e.Status == http.StatusSwitchingProtocols || strings.Contains(e.Path(), "/watch/") && e.Status == http.StatusOK
 }
+
+// HasChannels reports whether the response opens a stream whose frames can be read.
+func (e *Exchange) HasChannels() bool { return hasChannels(e.Answer.Header) }
 
 // watches says whether the answer is a stream of events.
 func (e *Exchange) watches() bool {
-	return e.stays() && e.Status == http.StatusOK && !strings.HasSuffix(e.path(), "/log")
+	return e.Stays() && e.Status == http.StatusOK && !strings.HasSuffix(e.Path(), "/log")
 }
 
 // Line folds an exchange into one line, as the transcripts of golden have it.

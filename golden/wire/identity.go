@@ -8,12 +8,22 @@ import (
 	"net/http"
 	"os"
 
+	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/client-go/transport"
 )
 
 // Commands can add users to their kubeconfig, and switch to them. A token passes through the proxy unchanged. In the
 // two cases below, the proxy must read the kubeconfig to learn who is asking.
+
+// LoadKubeconfig reads a kubeconfig, and makes its paths absolute.
+func LoadKubeconfig(path string) (*clientcmdapi.Config, error) {
+	config, err := clientcmd.LoadFromFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return config, clientcmd.ResolveLocalPaths(config)
+}
 
 // keyPair returns a user's client certificate and key, or nils if they cannot be read.
 func keyPair(user *clientcmdapi.AuthInfo) (certificate, key []byte) {
@@ -33,7 +43,7 @@ func (p *Proxy) holderOf(peer *x509.Certificate) (string, error) {
 	if p.kubeconfigPath == "" {
 		return "", errForeignCertificate
 	}
-	config, err := loadKubeconfig(p.kubeconfigPath)
+	config, err := LoadKubeconfig(p.kubeconfigPath)
 	if err != nil {
 		return "", err
 	}
@@ -52,7 +62,7 @@ func (p *Proxy) currentTarget(r *http.Request) (server, user string, err error) 
 		current := p.config.Contexts[p.config.CurrentContext]
 		return p.config.Clusters[current.Cluster].Server, p.userOf(r, current.AuthInfo), nil
 	}
-	config, err := loadKubeconfig(p.kubeconfigPath)
+	config, err := LoadKubeconfig(p.kubeconfigPath)
 	if err != nil {
 		return "", "", err
 	}

@@ -16,8 +16,8 @@ type object = map[string]any
 
 const protobufType = "application/vnd.kubernetes.protobuf"
 
-// decode reads a body. It gives nil for what is no object, or of a kind that only its server knows.
-func decode(mediaType string, body []byte) any {
+// Decode reads a body. It gives nil for what is no object, or of a kind that only its server knows.
+func Decode(mediaType string, body []byte) any {
 	switch {
 	case len(bytes.TrimSpace(body)) == 0:
 		return nil
@@ -45,27 +45,6 @@ func decode(mediaType string, body []byte) any {
 	var v any
 	if d.Decode(&v) != nil {
 		return nil
-	}
-	return v
-}
-
-// decode reads a body as if the command had run in the user's own home directory.
-func (e *Exchange) decode(mediaType string, body []byte) any {
-	return e.withRealPaths(decode(mediaType, body))
-}
-
-func (e *Exchange) withRealPaths(v any) any {
-	switch v := v.(type) {
-	case string:
-		return e.home.RealPaths(v)
-	case object:
-		for key, field := range v {
-			v[key] = e.withRealPaths(field)
-		}
-	case []any:
-		for i, item := range v {
-			v[i] = e.withRealPaths(item)
-		}
 	}
 	return v
 }

@@ -19,8 +19,6 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
-
-	"kuberow/internal/base/clusterenv"
 )
 
 // Proxy stands between clients and the API servers of a kubeconfig. There are two ways in, both on one port of loopback and both
@@ -36,7 +34,7 @@ import (
 // Who brings a token of his own is who that says. Who speaks HTTP/2 to the proxy is spoken for in HTTP/2, and so for HTTP/1.1, which
 // alone has upgrades.
 type Proxy struct {
-	*endpoint
+	endpoint *Endpoint
 	witness  Witness
 	config   *clientcmdapi.Config
 	listener net.Listener
@@ -47,18 +45,16 @@ type Proxy struct {
 	used     atomic.Bool     // a request has arrived
 	passing  sync.WaitGroup
 	cancel   context.CancelFunc // of all that pass
-	home     *clusterenv.Home   // of the clients
 
-	kubeconfigPath string // see proxyOptions
+	kubeconfigPath string // see Options
 	closeEndpoint  func()
 }
 
-// proxyOptions are for the commands of a recording.
-type proxyOptions struct {
-	home          *clusterenv.Home
-	endpoint      *endpoint // to serve, and to leave open; nil for a new one
-	credentialsOf *endpoint // for a new one; nil for new credentials
-	kubeconfig    string    // the path of the command's own, if its changes count; see identity.go
+// Options are for the commands of a recording.
+type Options struct {
+	Endpoint      *Endpoint // to serve, and to leave open; nil for a new one
+	CredentialsOf *Endpoint // for a new one; nil for new credentials
+	Kubeconfig    string    // the path of the command's own, if its changes count; see identity.go
 }
 
 var errNoContext = errors.New(
@@ -66,19 +62,20 @@ var errNoContext = errors.New(
 
 // Open listens for clients of a kubeconfig.
 func Open(config *clientcmdapi.Config, w Witness) (*Proxy, error) {
-	return openProxy(config, w, proxyOptions{})
+	return OpenWith(config, w, Options{})
 }
 
-func openProxy(config *clientcmdapi.Config, w Witness, o proxyOptions) (_ *Proxy, err error) {
+// OpenWith is like Open, for a client that is one of several.
+func OpenWith(config *clientcmdapi.Config, w Witness, o Options) (_ *Proxy, err error) {
 	current := config.Contexts[config.CurrentContext]
 	if current == nil || config.Clusters[current.Cluster] == nil {
 		return nil, errNoContext
 	}
-	e := o.endpoint
-	if o.credentialsOf != nil {
-		e = o.credentialsOf.withNewPorts()
+	e := o.Endpoint
+	if o.CredentialsOf != nil {
+		e = o.CredentialsOf.withNewPorts()
 	} else if e == nil {
-		if e, err = newEndpoint(config); err != nil {
+		if e, err = NewEndpoint(config); err != nil {
 			return nil, err
 		}
 	}
@@ -91,10 +88,10 @@ func openProxy(config *clientcmdapi.Config, w Witness, o proxyOptions) (_ *Proxy
 	p := &Proxy{
 		endpoint: e, cancel: cancel, witness: w, config: config, listener: listener,
 		tunnels: &tunnels{conns: make(chan net.Conn), closed: ctx.Done(), address: listener.Addr()}, upstream: upstreams{config: config},
-		home: o.home, kubeconfigPath: o.kubeconfig, closeEndpoint: func() {},
+		kubeconfigPath: o.Kubeconfig, closeEndpoint: func() {},
 	}
-	if o.endpoint == nil {
-		p.closeEndpoint = sync.OnceFunc(e.close)
+	if o.Endpoint == nil {
+		p.closeEndpoint = sync.OnceFunc(e.Close)
 	}
 	base, quiet := func(net.Listener) context.Context { return ctx }, log.New(io.Discard, "", 0)
 	p.servers[0] = &http.Server{Handler: http.HandlerFunc(p.enter), ErrorLog: quiet, ReadHeaderTimeout: headerTimeout, MaxHeaderBytes: maxHeaderBytes, BaseContext: base}
@@ -126,26 +123,43 @@ func (p *Proxy) Close() error {
 }
 
 // Address is the API server for clients that know no kubeconfig: they ask as the kubeconfig's current user.
-func (p *Proxy) Address() string { return "http://" + p.listener.Addr().String() + "/" + p.password }
+func (p *Proxy) Address() string {
+	return "http://" + p.listener.Addr().String() + "/" + p.endpoint.password
+}
+
+// Addresses returns every URL under which a client may know a server.
+func (p *Proxy) Addresses() []string {
+	all := []string{p.Address()}
+	for address, server := range p.direct.Range {
+		all = append(all, fmt.Sprint("https://", address), fmt.Sprint(server))
+	}
+	for _, cluster := range p.config.Clusters {
+		all = append(all, cluster.Server)
+	}
+	return all
+}
+
+// Used reports whether a request has arrived.
+func (p *Proxy) Used() bool { return p.used.Load() }
 
 // Kubeconfig is the user's, but for how to come here and who one is here.
 func (p *Proxy) Kubeconfig() ([]byte, error) { return p.kubeconfig(p.config.DeepCopy()) }
 
 func (p *Proxy) kubeconfig(config *clientcmdapi.Config) ([]byte, error) {
 	for _, c := range config.Clusters {
-		c.ProxyURL = "http://wire:" + p.password + "@" + p.listener.Addr().String()
-		c.CertificateAuthority, c.CertificateAuthorityData, c.InsecureSkipTLSVerify = "", p.key.pem, false
+		c.ProxyURL = "http://wire:" + p.endpoint.password + "@" + p.listener.Addr().String()
+		c.CertificateAuthority, c.CertificateAuthorityData, c.InsecureSkipTLSVerify = "", p.endpoint.key.pem, false
 	}
 	config.AuthInfos = map[string]*clientcmdapi.AuthInfo{}
 	for name, user := range p.config.AuthInfos {
 		config.AuthInfos[name] = &clientcmdapi.AuthInfo{
-			Token:       p.password + "." + url.PathEscape(name),
+			Token:       p.endpoint.Token(name),
 			Impersonate: user.Impersonate, ImpersonateUID: user.ImpersonateUID, ImpersonateGroups: user.ImpersonateGroups, ImpersonateUserExtra: user.ImpersonateUserExtra,
 		}
 	}
 	for _, c := range config.Contexts {
 		if c.AuthInfo == "" { // a direct listener requires a token even from an anonymous user
-			c.AuthInfo, config.AuthInfos[anonymous] = anonymous, &clientcmdapi.AuthInfo{Token: p.password + "."}
+			c.AuthInfo, config.AuthInfos[anonymous] = anonymous, &clientcmdapi.AuthInfo{Token: p.endpoint.password + "."}
 		}
 	}
 	text, err := clientcmd.Write(*config)
@@ -161,7 +175,7 @@ func (p *Proxy) userOf(r *http.Request, otherwise string) string {
 	if given == "" {
 		return otherwise
 	}
-	name, ours := strings.CutPrefix(given, "Bearer "+p.password+".")
+	name, ours := strings.CutPrefix(given, "Bearer "+p.endpoint.password+".")
 	if name, err := url.PathUnescape(name); ours && err == nil {
 		r.Header.Del("Authorization")
 		return name
@@ -173,10 +187,10 @@ func (p *Proxy) userOf(r *http.Request, otherwise string) string {
 func (p *Proxy) enter(w http.ResponseWriter, r *http.Request) {
 	credentials := http.Request{Header: http.Header{"Authorization": r.Header["Proxy-Authorization"]}}
 	_, given, _ := credentials.BasicAuth()
-	known := subtle.ConstantTimeCompare([]byte(given), []byte(p.password)) == 1
-	switch path, ok := strings.CutPrefix(r.URL.Path, "/"+p.password); {
+	known := subtle.ConstantTimeCompare([]byte(given), []byte(p.endpoint.password)) == 1
+	switch path, ok := strings.CutPrefix(r.URL.Path, "/"+p.endpoint.password); {
 	case r.URL.Host == "" && ok && r.Method != http.MethodConnect:
-		r.URL.Path, r.URL.RawPath = path, strings.TrimPrefix(r.URL.RawPath, "/"+p.password)
+		r.URL.Path, r.URL.RawPath = path, strings.TrimPrefix(r.URL.RawPath, "/"+p.endpoint.password)
 		server, user, err := p.currentTarget(r)
 		if err != nil {
 			http.Error(w, "kuberow wire: "+err.Error(), http.StatusBadGateway)
@@ -234,8 +248,7 @@ func (p *Proxy) serveTunnel(w http.ResponseWriter, r *http.Request) {
 // pass sends a request on to a server as a user, and the answer back.
 func (p *Proxy) pass(w http.ResponseWriter, r *http.Request, address, user string) {
 	e := &Exchange{Method: r.Method, URI: r.URL.RequestURI(), Began: time.Now(), Sent: Message{Header: r.Header.Clone()}}
-	e.home = p.home
-	e.user = user
+	e.User = user
 	p.used.Store(true)
 	p.passing.Add(1)
 	defer p.passing.Done()

@@ -2,9 +2,13 @@ package wire_test
 
 import (
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"io"
+	"log/slog"
 	"net/http"
+	"net/http/httptest"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -14,8 +18,11 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"kuberow/golden/wire"
+	"kuberow/server"
+	"kuberow/server/datadir"
 )
 
 // witness keeps what it is told.
@@ -168,4 +175,72 @@ func TestAnEventIsToldBeforeTheClientHasIt(t *testing.T) {
 		}
 		watch.Stop()
 	}
+}
+
+func TestProxySizeLimits(t *testing.T) {
+	p, err := wire.Open(stubServer(t), &witness{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	response := ask(t, http.DefaultClient, p.Address()+"/api", "X-Large", strings.Repeat("x", 1<<20+8<<10))
+	if response.StatusCode != http.StatusRequestHeaderFieldsTooLarge {
+		t.Errorf("large header: %s", response.Status)
+	}
+	body := strings.Repeat("x", 64<<20+1)
+	for _, length := range []int64{int64(len(body)), -1} {
+		req, err := http.NewRequestWithContext(t.Context(), "POST", p.Address()+"/api", strings.NewReader(body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		req.ContentLength = length
+		req.Header.Set("Expect", "100-continue")
+		response, err := http.DefaultClient.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		response.Body.Close()
+		if response.StatusCode != http.StatusRequestEntityTooLarge {
+			t.Errorf("Content-Length %d: %s", length, response.Status)
+		}
+	}
+}
+
+// stubServer accepts every request.
+func stubServer(t *testing.T) *clientcmdapi.Config {
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+	}))
+	t.Cleanup(server.Close)
+	return &clientcmdapi.Config{
+		Clusters: map[string]*clientcmdapi.Cluster{"stub": {Server: server.URL}},
+		Contexts: map[string]*clientcmdapi.Context{"stub": {Cluster: "stub"}}, CurrentContext: "stub",
+	}
+}
+
+// start runs a cluster, and gives its kubeconfig, whose user has a client certificate.
+func start(t *testing.T) (*server.Cluster, *clientcmdapi.Config) {
+	t.Helper()
+	config := server.DefaultConfig()
+	config.DataDir = t.TempDir()
+	config.SecurePort = 0
+	config.ContainerRuntime = "simulated"
+	config.Logger = slog.New(slog.DiscardHandler)
+	running, err := server.Start(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := running.Stop(); err != nil {
+			t.Error(err)
+		}
+		if err := datadir.Check(context.Background(), config.DataDir, io.Discard); err != nil {
+			t.Error(err)
+		}
+	})
+	kubeconfig, err := clientcmd.LoadFromFile(filepath.Join(config.DataDir, "kubeconfig"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return running, kubeconfig
 }

@@ -14,7 +14,7 @@ import (
 	"kuberow/walkthrough/inspect/redact"
 )
 
-// Screen is a Witness that prints what passes, while it passes, and keeps it for a File.
+// Screen is a Witness that prints what passes, while it passes.
 type Screen struct {
 	Out     io.Writer
 	Screen  screen.Screen
@@ -25,12 +25,8 @@ type Screen struct {
 	Ripple  bool     // the server's cluster is one that kuberow ripple knows
 	SQL     *sqlx.DB // the database of that cluster, when its part is to be shown
 
-	PodSimulation string // the cluster's mode, for the header of a new recording
-
 	mu       sync.Mutex
 	teller   *teller
-	keep     bool      // all exchanges, for a File
-	inFile   style     // of that File
 	facts    []*fact   // of the last exchanges, for the last lines
 	count    int       // of all exchanges
 	began    time.Time // the first one
@@ -38,21 +34,42 @@ type Screen struct {
 	blank    bool      // the last line is empty
 }
 
-// mostFacts are kept where no File wants them: a client may run for days.
+// mostFacts are kept, because a client may run for days.
 const mostFacts = 1000
 
 // NewScreen prints the exchanges of a command.
 func NewScreen(out io.Writer, command []string) *Screen {
-	return &Screen{Out: out, Command: command, teller: &teller{command: command, masks: &redact.Masks{}}}
+	masks := &redact.Masks{}
+	masks.LearnCommand(command)
+	return &Screen{Out: out, Command: command, teller: &teller{command: command, masks: masks}}
+}
+
+// Between returns a writer for the command's own output, which goes to w between the screen's lines.
+func (s *Screen) Between(w io.Writer) io.Writer { return &between{w, s} }
+
+type between struct {
+	io.Writer
+	screen *Screen
+}
+
+// Write implements io.Writer.
+func (b *between) Write(p []byte) (int, error) {
+	b.screen.mu.Lock()
+	defer b.screen.mu.Unlock()
+	b.screen.blank = false
+	return b.Writer.Write(p)
 }
 
 // widest is as much as an eye can follow.
 const widest = 100
 
+// plainWidth is for output that does not go to a terminal.
+const plainWidth = 80
+
 func (s *Screen) style() style {
 	width := min(s.Screen.Width, widest)
 	if width <= 0 {
-		width = fileWidth
+		width = plainWidth
 	}
 	return style{width: width, whole: s.Whole, bytes: s.Bytes}
 }
@@ -65,7 +82,7 @@ func (s *Screen) Began(e *Exchange) {
 	if s.count++; s.count == 1 {
 		s.began = e.Began
 	}
-	if !s.keep && len(s.facts) == mostFacts {
+	if len(s.facts) == mostFacts {
 		s.facts = slices.Clone(s.facts[mostFacts/2:])
 	}
 	f := &fact{Exchange: e}
@@ -77,7 +94,7 @@ func (s *Screen) Began(e *Exchange) {
 
 // Headed implements Witness.
 func (s *Screen) Headed(e *Exchange) {
-	if !e.stays() {
+	if !e.Stays() {
 		return
 	}
 	s.mu.Lock()
@@ -95,12 +112,9 @@ func (s *Screen) Event(e *Exchange, event Event) {
 	defer s.mu.Unlock()
 	f := s.factOf(e)
 	f.events++
-	event.Object = s.teller.learnAnswer(e, event.Object)
+	event.Object = s.teller.masks.Learn(event.Object, e.secret())
 	s.leave(s.Shared)
 	s.print(s.teller.event(e, event, s.style()).Lines(s.style()))
-	if s.keep && !s.inFile.strict { // which events arrive before the client exits depends on timing
-		f.entry.Text = append(f.entry.Text, s.teller.event(e, event, s.inFile).Lines(s.inFile)...)
-	}
 	s.teller.seen.note(event.Object)
 }
 
@@ -113,7 +127,7 @@ func (s *Screen) Frame(e *Exchange, f Frame) {
 
 // Ended implements Witness.
 func (s *Screen) Ended(e *Exchange) {
-	if e.stays() {
+	if e.Stays() {
 		return
 	}
 	s.mu.Lock()
@@ -126,7 +140,7 @@ func (s *Screen) Ended(e *Exchange) {
 	e.Sent.Body, e.Answer.Body = nil, nil
 }
 
-// tell prints an exchange, and keeps of it what the last lines and the file say.
+// tell prints an exchange, and keeps of it what the last lines say.
 func (s *Screen) tell(e *Exchange, printed bool) {
 	f, r := s.factOf(e), s.teller.read(e, s.Whole)
 	b := s.teller.tell(r, s.style())
@@ -136,9 +150,6 @@ func (s *Screen) tell(e *Exchange, printed bool) {
 	s.leave(printed)
 	s.print(b.Lines(s.style()))
 	f.kind, f.sent = text(r.answered, "kind"), text(r.asked, "metadata", "resourceVersion")
-	if s.keep {
-		f.answered, f.entry = r.answered, Entry{Text: s.teller.tell(r, s.inFile).Lines(s.inFile)}
-	}
 	s.teller.seen.note(r.answered)
 }
 

@@ -106,7 +106,7 @@ func (d *database) written(key string, before int64, s style) []string {
 	case 1:
 		return []string{line}
 	}
-	object := func(value []byte) any { return d.masks.Learn(decode("application/json", value), false) }
+	object := func(value []byte) any { return d.masks.Learn(Decode("application/json", value), false) }
 	return append([]string{line}, limit(changeLines(changes(object(row.Was), object(row.Now))), s)...)
 }
 

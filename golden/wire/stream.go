@@ -76,7 +76,7 @@ func protobufEvent(b []byte) (event Event, n int) {
 	}
 	var sent metav1.WatchEvent
 	if sent.Unmarshal(b[4:n]) == nil {
-		event.Type, event.Object = sent.Type, decode(protobufType, sent.Object.Raw)
+		event.Type, event.Object = sent.Type, Decode(protobufType, sent.Object.Raw)
 	}
 	return event, n
 }

@@ -12,23 +12,21 @@ import (
 	"kuberow/walkthrough/inspect/ripple"
 )
 
-// fact is what the last lines and the file need to know of an exchange.
+// fact is what the last lines need to know of an exchange.
 type fact struct {
 	*Exchange
-	kind     string // of the answer
-	sent     string // resourceVersion of what was sent
-	events   int
-	before   int64 // the database's revision when it began
-	answered any   // for a File, as is the entry
-	entry    Entry
+	kind   string // of the answer
+	sent   string // resourceVersion of what was sent
+	events int
+	before int64 // the database's revision when it began
 }
 
 // resource is what a path is about: pods; "" for what is no resource.
 func (f *fact) resource() string {
-	if f.general() {
+	if f.General() {
 		return ""
 	}
-	names := strings.Split(strings.Trim(f.path(), "/"), "/")
+	names := strings.Split(strings.Trim(f.Path(), "/"), "/")
 	if names = names[min(map[string]int{"api": 2, "apis": 3}[names[0]], len(names)):]; len(names) > 2 && names[0] == "namespaces" {
 		names = names[2:]
 	}
@@ -97,7 +95,7 @@ func (s *Screen) before(name string) (sentences []string) {
 		switch {
 		case f.discovery():
 			asked++
-		case f.schemas():
+		case f.Schemas():
 			schemas++
 			if f.Status == http.StatusNotModified {
 				good++
@@ -146,7 +144,7 @@ func (s *Screen) about(name string) (sentences []string) {
 			sentences = append(sentences, fmt.Sprintf("One requested %s: the server built the table, and %s printed it.", f.resource(), program))
 		case strings.Contains(media, "apply-patch"):
 			sentences = append(sentences, "Server-side apply: the client sent the full manifest, and the server computed the changes.")
-		case strings.Contains(media, "strategic-merge-patch") && i > 0 && s.facts[i-1].URI == f.path():
+		case strings.Contains(media, "strategic-merge-patch") && i > 0 && s.facts[i-1].URI == f.Path():
 			sentences = append(sentences, fmt.Sprintf("The client read the %s, computed the changes and sent them as a patch.", kind))
 		}
 	}

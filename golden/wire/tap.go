@@ -49,14 +49,14 @@ func (t *tap) request(body io.ReadCloser) io.ReadCloser {
 func (t *tap) answer(r *http.Response) error {
 	e := t.exchange
 	e.Headed, e.Status, e.Answer.Header = time.Now(), r.StatusCode, r.Header.Clone()
-	if e.stays() {
+	if e.Stays() {
 		t.unpackSent()
 	}
 	t.witness.Headed(e)
-	if !e.stays() {
+	if !e.Stays() {
 		body := &collector{}
 		to := io.Writer(body)
-		if e.unread {
+		if e.Unread {
 			to = &t.down
 		}
 		r.Body = &along{ReadCloser: r.Body, to: to, left: r.ContentLength, end: func() { t.finish(body) }}

@@ -22,3 +22,9 @@ func TestARequestIsHereBeforeItIsSentOn(t *testing.T) {
 		t.Errorf("the witness is told of %q", got)
 	}
 }
+
+func TestPythonsWatchIsAStream(t *testing.T) {
+	if e := (Exchange{URI: "/api/v1/pods?watch=True", Status: 200}); !e.Stays() {
+		t.Error("watch=True is not recognized")
+	}
+}

@@ -3,14 +3,10 @@ package wire
 import (
 	"encoding/json"
 	"hash/crc32"
-	"maps"
 	"net/http"
 	"reflect"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-
-	"kuberow/golden/internal/recording"
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/inspect/redact"
 	"kuberow/walkthrough/inspect/ripple"
@@ -22,8 +18,6 @@ type teller struct {
 	masks    *redact.Masks
 	seen     seen
 	outlines map[uint32]object // by checksum
-
-	readPacked bool // a response had a compressed Secret
 }
 
 // reading is an exchange whose bodies are read.
@@ -34,30 +28,24 @@ type reading struct {
 
 func (t *teller) read(e *Exchange, whole bool) *reading {
 	r := &reading{Exchange: e}
-	if e.schemas() && e.Status == http.StatusOK && !whole {
+	if e.Schemas() && e.Status == http.StatusOK && !whole {
 		r.answered = t.outline(e.Answer.Body)
 		return r
 	}
 	if e.discovery() && e.Method == http.MethodGet && e.Status == http.StatusOK { // it holds no secrets
-		r.answered = decode(mediaType(e.Answer.Header), e.Answer.Body)
+		r.answered = Decode(mediaType(e.Answer.Header), e.Answer.Body)
 		return r
 	}
-	r.asked = t.masks.Learn(e.decode(mediaType(e.Sent.Header), e.Sent.Body), e.secret())
-	if !e.stays() {
+	r.asked = t.masks.Learn(Decode(mediaType(e.Sent.Header), e.Sent.Body), e.secret())
+	if !e.Stays() {
 		media := mediaType(e.Answer.Header)
-		if media == "text/plain" && e.schemas() { // as every API server says of that JSON
+		if media == "text/plain" && e.Schemas() { // as every API server says of that JSON
 			media = "application/json"
 		}
-		r.answered = t.learnAnswer(e, e.decode(media, e.Answer.Body))
+		r.answered = t.masks.Learn(Decode(media, e.Answer.Body), e.secret())
 	}
 	r.asked, r.answered = t.masks.All(r.asked), t.masks.All(r.answered)
 	return r
-}
-
-// learnAnswer returns a response or an event without what is secret.
-func (t *teller) learnAnswer(e *Exchange, body any) any {
-	t.readPacked = t.readPacked || e.secret() && recording.HasPacked(body)
-	return t.masks.Learn(body, e.secret())
 }
 
 // outline decodes only the names of an OpenAPI document's paths, because the rest is large and is not shown.
@@ -85,15 +73,8 @@ func (t *teller) outline(document []byte) any {
 // tell gives the text of an exchange that has ended, or whose answer stays open.
 func (t *teller) tell(r *reading, s style) *Block {
 	b := &Block{Asked: s.ids(t.masks.Text(r.Method + " " + readable(r.URI))), Answered: statusLine(r.Exchange)}
-	if s.file && r.general() { // which another server has in other numbers
-		return b
-	}
 	b.Said = t.said(r, s)
-	if r.background { // the response body depends on what other controllers had done by then
-		b.Said = append([]string{backgroundLine}, b.Said...)
-		return b
-	}
-	if r.stays() {
+	if r.Stays() {
 		if b.Took = tookOf(r.Headed.Sub(r.Began)); r.Status == http.StatusOK {
 			b.Answered += ", and stays open"
 		}
@@ -129,7 +110,7 @@ func (t *teller) said(r *reading, s style) (lines []string) {
 		return append(lines, layersOf(r.Sent.Body, s.bytes, t.masks).lines...)
 	}
 	asked := r.asked
-	if asked != nil && r.Method == http.MethodPatch && (s.strict || !s.file) {
+	if asked != nil && r.Method == http.MethodPatch {
 		asked = withExplicitNulls(asked)
 	}
 	switch o := asked.(type) {
@@ -137,17 +118,14 @@ func (t *teller) said(r *reading, s style) (lines []string) {
 		if title := strings.TrimSpace(text(o, "kind") + " " + text(o, "metadata", "name")); title != "" {
 			lines = append(lines, title)
 		}
-		return append(lines, foldObject(body(o, s), s.width-len(indent), s.whole || s.strict)...)
+		return append(lines, foldObject(body(o, s), s.width-len(indent), s.whole)...)
 	case []any: // a JSON patch
 		for _, operation := range o {
 			if value := items(operation, "value"); !s.whole && text(operation, "path") == "/metadata/managedFields" {
-				if s.file && !s.strict { // format 1 always has a count of 0
-					value = nil
-				}
 				operation.(object)["value"] = ripple.Count(len(value), "manager")
 			}
 		}
-		return append(lines, foldList(o, s.width-len(indent), s.whole || s.strict)...)
+		return append(lines, foldList(o, s.width-len(indent), s.whole)...)
 	}
 	if r.Sent.Size > 0 && r.Status != http.StatusSwitchingProtocols {
 		lines = append(lines, bytesOf(r.Sent.Size)+" that are no object")
@@ -155,7 +133,7 @@ func (t *teller) said(r *reading, s style) (lines []string) {
 	return lines
 }
 
-// body is an object without what its title and path say already; in a file, also without the copy that kubectl apply puts into it.
+// body is an object without what its title and path say already.
 func body(o object, s style) object {
 	rest := object{}
 	for name, v := range o {
@@ -166,11 +144,6 @@ func body(o object, s style) object {
 	if m, ok := rest["metadata"].(object); ok {
 		left := object{}
 		for name, v := range m {
-			if a, ok := v.(object); ok && name == "annotations" && s.file {
-				a = maps.Clone(a)
-				delete(a, corev1.LastAppliedConfigAnnotation)
-				v = a
-			}
 			if name != "name" && name != "namespace" && (name != "managedFields" || s.whole) && v != nil && !reflect.DeepEqual(v, object{}) {
 				left[name] = v
 			}
@@ -221,4 +194,28 @@ func (t *teller) frame(e *Exchange, f Frame, s style) string {
 		}
 	}
 	return line
+}
+
+// explicitNull stands for null in a patch, where it deletes a field. In other bodies null means unset.
+type explicitNull string
+
+// withExplicitNulls returns a copy of v whose nulls survive printing and flattening.
+func withExplicitNulls(v any) any {
+	switch v := v.(type) {
+	case nil:
+		return explicitNull("null")
+	case object:
+		fields := object{}
+		for name, value := range v {
+			fields[name] = withExplicitNulls(value)
+		}
+		return fields
+	case []any:
+		list := make([]any, len(v))
+		for i, value := range v {
+			list[i] = withExplicitNulls(value)
+		}
+		return list
+	}
+	return v
 }

@@ -67,7 +67,8 @@ func (a *action) guessedHook(what string) {
 
 // reportStandIn leaves out the pod, whose name may be random.
 func (c *container) reportStandIn(part string) {
-	if report := c.pod.runtime.config.StandIn; report != nil {
+	isStopping := c.signaled || c.pod.spec.DeletionTimestamp != nil // its program has run
+	if report := c.pod.runtime.config.StandIn; report != nil && !isStopping {
 		report(part + " " + c.Name + " (" + c.Image + ")")
 	}
 }

@@ -38,8 +38,10 @@ func (w *withheld) replace(text string) string {
 var numberedSecret = lazyregexp.New(`(` + base64Prefix + `)?<secret:?(\d*)>`)
 
 // Runnable returns the command with a made-up value for each secret that was withheld from it.
-func (s *Step) Runnable() string {
-	return numberedSecret().ReplaceAllStringFunc(s.Command, func(placeholder string) string {
+func (s *Step) Runnable() string { return withMadeUpSecrets(s.Command) }
+
+func withMadeUpSecrets(command string) string {
+	return numberedSecret().ReplaceAllStringFunc(command, func(placeholder string) string {
 		m := numberedSecret().FindStringSubmatch(placeholder)
 		value := "made-up-secret-" + m[2]
 		if m[1] != "" {
@@ -62,16 +64,13 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 		number, _ := strconv.Atoi(match[2]) // 0 if it has none
 		m.withheld.last = max(m.withheld.last, number)
 	}
-	secrets := run.secrets.replacer(time.Now(), false, f.Format)
+	secrets := run.secrets.replacer(time.Now(), false)
 	words = slices.Clone(words)
 	for i, word := range words[1:] {
 		words[i+1] = m.withheld.replace(hideInArgument(word, secrets))
 	}
 	step := &Step{Command: join(words), prose: f.trailer}
-	step.result = m.result([]*result{run.result(run.current(), f.Format, f.rules, nil)})
-	if step.deletesNamespace() && !slices.ContainsFunc(f.Steps, (*Step).deletesNamespace) && f.Seed == "" {
-		f.DelaysNamespaces = true
-	}
+	step.result = m.result([]*result{run.result(run.current(), f.rules, nil)})
 	f.Steps = append(f.Steps, step)
 	f.trailer = nil
 }

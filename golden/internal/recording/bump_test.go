@@ -46,12 +46,10 @@ func TestGuidesRulesIgnoreOnlyHarmlessLabels(t *testing.T) {
 
 func TestConflictWithAnUnconvertedBranch(t *testing.T) {
 	dir := t.TempDir()
-	for version, format := range []int{FlatFormat, FlatFormat, NestedFormat} {
-		body := fmt.Sprintf(`{"kind":"Pod","metadata":{"labels":{"a.b/c":"v%d"}},"spec":{"a":["*","b:","$A"]}}`, version)
-		f := record(t, "$ client", "PUT pods/a 200 "+body)
-		f.Format = format
-		f.Steps[0].requests[0].sent[1].comments = []string{indent + "# mine"}
-		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(version)), []byte(f.String()), 0o600); err != nil {
+	const start = "$ client\n\n> PUT /a\n    kind: Pod\n    # mine\n"
+	flat := flatHeader + start + "    metadata.labels[\"a.b/c\"]: v%d\n" + okStatus
+	for version, text := range []string{fmt.Sprintf(flat, 0), fmt.Sprintf(flat, 1), parse(t, fmt.Sprintf(flat, 2)).String()} {
+		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(version)), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -64,6 +62,6 @@ func TestConflictWithAnUnconvertedBranch(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, merged)
 		}
-		wantMatch(t, f.String(), `(?s)# mine\n.* a.b/c: v`+ours)
+		wantMatch(t, f.String(), `(?s)# mine\n.*a.b/c: v`+ours)
 	}
 }

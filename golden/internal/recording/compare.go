@@ -45,11 +45,11 @@ func (f *File) compare(results []*result) *comparison {
 	for i, step := range f.commands()[:len(results)] {
 		want := f.expected(step)
 		got := results[i]
-		c.command = step.Command
+		c.command = step.Title()
 		c.requests(step, want.requests, got.requests)
 		c.add(step.Line, "output", single(diffOutput(want, got, c.bindings)...))
 		if got.exit != want.exit {
-			title := fmt.Sprintf("%s exited with status %d instead of %d", step.Command, got.exit, want.exit)
+			title := fmt.Sprintf("%s exited with status %d instead of %d", step.Title(), got.exit, want.exit)
 			failures = append(failures, difference{line: step.Line, title: title, changes: single(got.printed...)})
 		}
 	}
@@ -94,7 +94,7 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 	}
 	for _, g := range got {
 		if c.recorded[g] == nil && !c.tolerates(g) {
-			c.add(step.Line, g.title()+" was sent but not recorded", single(prefixed(added, g.lines(c.file.Format))...))
+			c.add(step.Line, g.title()+" was sent but not recorded", single(prefixed(added, g.lines())...))
 		}
 	}
 	if len(c.report) > before {

@@ -70,7 +70,7 @@ func conflictSide(text string, marker byte) (string, error) {
 
 // handwritten returns the settings, commands, rules, exit statuses, comments and assertions.
 func (f *File) handwritten() []string {
-	all := []string{simulationHeader + f.Simulation, seedHeader + f.Seed}
+	all := []string{shellHeader + f.Shell, simulationHeader + f.Simulation, seedHeader + f.Seed}
 	addComments := func(lines ...line) {
 		for _, l := range lines {
 			all = append(all, each(l.comments, strings.TrimSpace)...) // each format indents them differently
@@ -79,7 +79,7 @@ func (f *File) handwritten() []string {
 	for _, s := range f.Steps {
 		bare := *s
 		bare.result = result{exit: s.exit}
-		all = append(all, bare.lines(f.Format)...)
+		all = append(all, bare.lines()...)
 		for _, r := range s.requests {
 			addComments(r.head, line{comments: r.aboveStatus})
 			addComments(slices.Concat(r.sent, r.answer, r.assertions)...)

@@ -51,13 +51,11 @@ func (m *masker) describe(e *Exchange) *request {
 	case kind != "" && kind == stringAt(e.Answered, "kind") && !e.Background && e.subresource == "":
 		r.answer = append(r.answer, serverChanges(e, fields, r.body())...)
 	}
-	if m.format >= NestedFormat {
-		m.addDetails(r)
-	}
+	m.addDetails(r)
 	return r
 }
 
-// addDetails adds what format 3 does not compare.
+// addDetails adds the settings in Secrets, the input of exec, and the changes of admission.
 func (m *masker) addDetails(r *request) {
 	e := r.exchange
 	for i, l := range r.sent {

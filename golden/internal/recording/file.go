@@ -1,4 +1,4 @@
-// Package recording implements formats 3 to 6 of `kuberow replay`. It runs nothing: package wire feeds it exchanges.
+// Package recording implements the files of `kuberow replay`. It runs nothing: package replay feeds it exchanges.
 //
 // A [Run] observes the commands of a [File] once, and learns which values the cluster chose (chosen.go) and which are
 // secret (secrets.go). It leaves out requests that depend on timing (timing.go), and describes the others line by
@@ -6,9 +6,8 @@
 //
 // [File.Merge] records what several runs agree on, and [File.Compare] checks a new run against that.
 //
-// All of this works on one line per field, with its path as the key. Format 3 stores a request so. Format 4 stores it
-// as nested YAML (yaml_write.go, yaml_read.go), and describes a few more things. Formats 5 and 6 have the same
-// text, and differ only in how package wire runs the commands.
+// All of this works on one line per field, with its path as the key. A file has the fields as nested YAML
+// (yaml_write.go, yaml_read.go). [Read] converts the files of earlier formats (convert.go, stated.go).
 package recording
 
 import (
@@ -21,32 +20,18 @@ import (
 	"kuberow/internal/base/lazyregexp"
 )
 
-// The formats that this package reads.
-const (
-	FlatFormat   = 3
-	NestedFormat = 4
-	// In TerminalFormat, changes to the kubeconfig last, and no links lead to the user's home directory.
-	TerminalFormat = 5
-	// In SharedShellFormat, the directory and the variables last too.
-	SharedShellFormat = 6
-)
-
 // A File is a list of commands and their expected results. docs/wire-reference.md describes its syntax.
 type File struct {
-	Format           int
+	Shell            string // empty for the default
 	Simulation, Seed string // of the cluster; empty for the default
-	RandomKeys       bool   // the cluster's keys do not derive from Seed
-	DelaysNamespaces bool   // it has NamespaceHeader
+	Origin           Origin
 	Steps            []*Step
 
-	clients []string // see clients.go
-	trailer []string // comments after the last command
-	rules   rules    // for all commands; their text is in the first step's prose
+	clients  []string // see clients.go
+	kubectls []string // the versions for which a file of format 1 or 2 has statements
+	trailer  []string // comments after the last command
+	rules    rules    // for all commands; their text is in the first step's prose
 }
-
-// UpdatedFormat returns the format that an update writes. Later formats than NestedFormat change what commands do,
-// so a file has one only from the start, or from its author.
-func (f *File) UpdatedFormat() int { return max(f.Format, NestedFormat) }
 
 // A Step is one command. The user writes everything but its result.
 type Step struct {
@@ -58,6 +43,8 @@ type Step struct {
 	prose []string // the lines above the command
 	below []string // its ignore rules, with their comments
 	rules rules
+
+	stated []*statement // see stated.go
 }
 
 // A result is what a command did. In a file its texts are patterns, and in a run they are plain.
@@ -76,9 +63,6 @@ func (r *result) isEmpty() bool { return len(r.requests) == 0 && len(r.output) =
 
 // Exit returns the recorded exit status.
 func (s *Step) Exit() int { return s.exit }
-
-// IsRecorded reports whether the command has a result, or rules that can explain why it has none.
-func (s *Step) IsRecorded() bool { return len(s.requests)+len(s.output)+len(s.rules) > 0 }
 
 // BeginsToFail reports whether a command that has a recorded result now fails in a new way.
 func (s *Step) BeginsToFail(exit int) bool { return exit != 0 && exit != s.exit && !s.isEmpty() }

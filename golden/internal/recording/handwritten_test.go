@@ -59,14 +59,14 @@ func TestMistakesAreReportedWithTheirLine(t *testing.T) {
 }
 
 func TestFileIsWrittenAsItWasRead(t *testing.T) {
-	const nested = "# kuberow recording, format 4\n"
+	const nested = "# kuberow recording, format 7\n"
 	const request = "$ a\n\n> PUT /a\n"
 	for _, text := range []string{
 		nested + "# deterministic: 1\n$ a\n# deterministic: only a comment\n$ b\n",
 		nested + request + okStatus + "\n$ b\n| c\n",
 		nested + request + "    a: |\n      b\n      # c\n    # c\n    d: 1\n" + okStatus,
-		flatHeader + request + "    in the background\n    a: |-\n        b\n        c\n" + okStatus,
-		flatHeader + request + okStatus + "    a: |\n        b\n        c\n",
+		nested + "# shell: bash\n$ cat <<END\n\n# a  \n> b\nEND\n| c\n",
+		nested + request + okStatus + "    a: |\n        b\n        c\n",
 		nested + "$ a\n# user-agent: comment/1\n$ b\n",
 		nested + request + "    a<varies>: 1\n    a<varies>:\n      b: 1\n" + okStatus,
 		nested + request + "    (background): false\n" + okStatus,
@@ -78,11 +78,16 @@ func TestFileIsWrittenAsItWasRead(t *testing.T) {
 }
 
 func TestHandwrittenLayoutIsNormalized(t *testing.T) {
-	const nested = "# kuberow recording, format 4\n"
+	const nested = "# kuberow recording, format 7\n"
+	const converted = nested + "# shell: sh\n# pod-simulation: ready\n"
 	for _, c := range []struct{ name, text, want string }{
 		{"empty file", "", nested},
 		{"no blank line", putHead + okStatus, nested + "$ client\n\n> PUT /a\n" + okStatus},
-		{"indented setting of format 3", flatHeader + "  # deterministic: 1", flatHeader + "# deterministic: 1\n"},
+		{"indented setting of format 3", flatHeader + "  # deterministic: 1", converted + "# deterministic: 1\n"},
+		{
+			"body of format 3", flatHeader + "$ a\n> PUT /a\n    in the background\n    a.b: 1\n" + okStatus,
+			converted + "$ a\n\n> PUT /a\n    (background): true\n    a:\n      b: 1\n" + okStatus,
+		},
 	} {
 		if got := parse(t, c.text).String(); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
@@ -150,8 +155,6 @@ func TestHandwrittenFiles(t *testing.T) {
 			"PUT /a > {a: [{b: 1, cx: 1}, {b: 2}]}", "PUT /a > {a: [{b: 1}, {b: 2, cx: 1}]}"},
 		{"recording in a field", putFile("a: >-", "  "+flatHeader), "PUT /a > {a: '# kuberow recording, format 3'}",
 			"PUT /a > {a: ''}"},
-		{"common setting in format 3", flatHeader + "ignore request * *\n$ client\n| <secret b5bea41b6c62>",
-			"PUT secrets/s > {stringData: {tls: 'true'}}; print true", "print true"},
 	} {
 		frozen(t, c.name, func(t *testing.T) {
 			wantVerdict(t, parse(t, c.file), c.passes, true)

@@ -80,11 +80,6 @@ func (all rules) match(kind, route, subject string) bool {
 // Ignores reports whether a rule excludes a request, given as "METHOD PATH", from a step.
 func (f *File) Ignores(s *Step, route string) bool { return f.rulesOf(s).match("request", route, "") }
 
-// IsUnrecorded reports whether any write of a step's command would be a difference.
-func (f *File) IsUnrecorded(s *Step) bool {
-	return !s.Setup && s.isEmpty() && !slices.ContainsFunc(f.rulesOf(s), func(r rule) bool { return r.kind == "request" })
-}
-
 // apply returns a copy of a result without what is ignored. Statuses and assertions always count.
 func (all rules) apply(r result) *result {
 	r.output = withoutLines(r.output, func(l line) bool {

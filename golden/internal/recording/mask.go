@@ -52,7 +52,6 @@ func hard(text string) string {
 // A masker describes one command with what its run knows so far.
 type masker struct {
 	run            *Run
-	format         int
 	pemFields      []pemField
 	command        *command
 	ended          time.Time
@@ -66,9 +65,8 @@ type masker struct {
 	texts, names map[string]string // already masked; a response repeats its request, and objects repeat each other
 }
 
-func (r *Run) masker(c *command, format int) *masker {
+func (r *Run) masker(c *command) *masker {
 	m := &masker{run: r, command: c, ended: c.ended, words: &textmask.Matcher{}, nodes: &textmask.Matcher{}}
-	m.format = format
 	m.texts = map[string]string{}
 	m.names = map[string]string{}
 	m.pemFields = r.pemFields
@@ -80,7 +78,7 @@ func (r *Run) masker(c *command, format int) *masker {
 		m.clock.To = c.exchanges[n-1].Began
 	}
 	m.versions = maps.Clone(r.chosen.versions)
-	entries := r.secrets.entries(m.clock.To, false, format)
+	entries := r.secrets.entries(m.clock.To, false)
 	m.secrets = matcherOf(entries)
 	m.secretValues = slices.Sorted(maps.Keys(r.secrets.keys))
 	m.longSecrets = matcherOf(slices.DeleteFunc(entries, func(e textmask.Entry) bool { return !e.InWords }))

@@ -13,7 +13,6 @@ import (
 // wrote, and fails if an assertion no longer holds. Unless hashes is set, secrets are only numbered.
 func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	merged := *f
-	merged.Format = f.UpdatedFormat()
 	merged.clients = runs[0].clients(nil)
 	var results [][]*result
 	for _, run := range runs {
@@ -38,7 +37,7 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 		samples := each(results, func(run []*result) *result { return run[n] })
 		n++
 		if exits := each(samples, func(r *result) int { return r.exit }); !varying.Agree(exits) {
-			return nil, fmt.Errorf("line %d: the exit status of %q differs between runs: %v", old.Line, old.Command, exits)
+			return nil, fmt.Errorf("line %d: the exit status of %q differs between runs: %v", old.Line, old.Title(), exits)
 		}
 		step.result = m.result(samples)
 		if err := step.keepEdits(old, recorded); err != nil {

@@ -31,7 +31,7 @@ func TestWhatAFileCannotCheckIsNamed(t *testing.T) {
 	}{
 		{"", "PUT a with {mutated: [a]}", false},
 		{"", "background PUT a with {mutated: [a]}", true},
-		{flatHeader, "PUT a with {mutated: [a]}", true},
+		{flatHeader, "PUT a with {mutated: [a]}", false},
 		{flatHeader, "PUT a", false},
 	} {
 		if got := parse(t, c.header+"$ a").HasUnrecordedMutations(session(t, c.script)); got != c.want {
@@ -42,21 +42,20 @@ func TestWhatAFileCannotCheckIsNamed(t *testing.T) {
 
 func TestWhatCountsAsRecorded(t *testing.T) {
 	for _, c := range []struct {
-		file                                 string
-		checksNothing, unrecorded, failsAnew bool
+		file                     string
+		checksNothing, failsAnew bool
 	}{
-		{"$ a", true, true, false},
-		{"! a", true, false, false},
-		{"$ a\nignore request * *", true, false, false},
-		{"$ a\n| b", false, false, true},
-		{"$ a\n? 1", true, false, false},
-		{"$ a\n? 2", true, false, true},
-		{putHead + okStatus, false, false, true},
+		{"$ a", true, false},
+		{"! a", true, false},
+		{"$ a\nignore request * *", true, false},
+		{"$ a\n| b", false, true},
+		{"$ a\n? 1", true, false},
+		{"$ a\n? 2", true, true},
+		{putHead + okStatus, false, true},
 	} {
 		f := parse(t, c.file)
 		got := c
 		got.checksNothing = f.ChecksNothing()
-		got.unrecorded = f.IsUnrecorded(f.Steps[0])
 		got.failsAnew = f.Steps[0].BeginsToFail(1)
 		if got != c || f.Steps[0].BeginsToFail(0) {
 			t.Errorf("got %+v, want %+v", got, c)

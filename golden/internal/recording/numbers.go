@@ -78,7 +78,7 @@ func (f *File) keepNumbers(old *File) {
 		l.traits = each(l.traits, rename)
 		// Other runs reveal slightly different traits, and the user may have deleted one.
 		was := l.replaces
-		isSame := was != nil && was.text == l.text && was.parts == l.parts && old.Format == f.Format
+		isSame := was != nil && was.text == l.text && was.parts == l.parts
 		if isSame && len(was.traits) > 0 && stillHolds(*was, *l) {
 			l.traits = was.traits
 		}

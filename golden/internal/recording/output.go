@@ -88,7 +88,7 @@ func withoutColumns(text string) string {
 }
 
 func (m *masker) maskOutput(output string) string {
-	secrets := m.run.secrets.replacer(m.clock.To, true, m.format)
+	secrets := m.run.secrets.replacer(m.clock.To, true)
 	durations := func(rest string) string {
 		return replaceAt(rest, varying.FindInLines(duration(), rest, mayHaveDuration), m.elapsed, escape)
 	}

@@ -8,68 +8,57 @@ import (
 	"strconv"
 	"strings"
 
+	"kuberow/golden/internal/script"
 	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
 )
 
-// FormatOf returns the format that a text claims to have, or 0 if this package does not read that.
-func FormatOf(text string) int {
-	for line := range strings.Lines(text) {
-		for format := FlatFormat; format <= SharedShellFormat; format++ {
-			if line[0] == '#' && squeeze(line) == header(format) {
-				return format
-			}
-		}
-	}
-	return 0
-}
-
-// Outline returns a text with the same settings and commands, which is much faster to parse.
-func Outline(text string) string {
-	if FormatOf(text) < NestedFormat {
-		return text
-	}
-	var outline strings.Builder
-	for line := range strings.Lines(text) {
-		if strings.IndexAny(line, "#$!") != 0 {
-			line = "\n"
-		}
-		outline.WriteString(line)
-	}
-	return outline.String()
-}
-
 func squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// Parse reads the part of a recording before its input files.
+// Parse is like [Read] for formats 3 and later. It takes a text without a header for the current format.
 func Parse(text string) (*File, error) { return parseText(text, false) }
 
 func parseText(text string, mixed bool) (*File, error) {
-	p := &parser{file: &File{}, mixed: mixed, lines: strings.Split(strings.TrimRight(text, "\n"), "\n")}
-	p.file.Format = cmp.Or(FormatOf(text), NestedFormat)
-	for p.number < len(p.lines) && strings.TrimSpace(text) != "" {
+	format, err := formatOf(text)
+	if err != nil {
+		return nil, err
+	}
+	p := &parser{file: &File{}, format: cmp.Or(format, CurrentFormat), mixed: mixed}
+	if strings.TrimSpace(text) != "" {
+		p.lines = strings.Split(strings.TrimRight(text, "\n"), "\n")
+	}
+	if err := p.parse(); err != nil {
+		return nil, err
+	}
+	p.convert()
+	return p.file, nil
+}
+
+func (p *parser) parse() error {
+	for p.number < len(p.lines) {
 		if err := p.line(p.next()); err != nil {
-			return nil, fmt.Errorf("line %d: %w", p.number, err)
+			return fmt.Errorf("line %d: %w", p.number, err)
 		}
-		if p.file.Format >= NestedFormat && p.request != nil && p.request.head.number == p.number {
+		if p.format >= NestedFormat && p.request != nil && p.request.head.number == p.number {
 			if err := p.body(); err != nil {
-				return nil, err
+				return err
 			}
 		}
 	}
 	for _, s := range p.file.Steps {
 		for _, r := range s.requests {
 			if r.status == "" {
-				return nil, fmt.Errorf(`line %d: the request has no response, such as "< 200 OK"`, r.head.number)
+				return fmt.Errorf(`line %d: the request has no response, such as "< 200 OK"`, r.head.number)
 			}
 		}
 	}
 	p.file.trailer = p.prose
-	return p.file, nil
+	return nil
 }
 
 type parser struct {
 	file    *File
+	format  int  // of the text
 	mixed   bool // a merge may have put bodies of format 3 into a file of format 4
 	lines   []string
 	number  int      // of lines read
@@ -77,6 +66,8 @@ type parser struct {
 	step    *Step
 	request *request
 	bodies  bodies
+
+	formerSettings []string // see convert.go
 }
 
 func (p *parser) next() string {
@@ -93,14 +84,15 @@ func (p *parser) line(text string) error {
 	mark, rest, _ := strings.Cut(text, " ")
 	switch {
 	case text == "" || strings.HasPrefix(strings.TrimSpace(text), "#"):
-		p.comment(text)
+		return p.comment(text)
 	case mark == "$" || mark == "!":
-		p.step = &Step{Line: p.number, Command: rest, Setup: mark == "!", prose: p.prose}
-		p.file.Steps = append(p.file.Steps, p.step)
-		p.prose = nil
-		p.request = nil
+		return p.command(mark, rest)
 	case mark == "ignore":
 		return p.ignore(text)
+	case p.format < CurrentFormat && p.step != nil && p.step.Line == p.number-1 && strings.IndexAny(mark, "|?") != 0 &&
+		!script.IsComplete(p.step.Runnable()):
+		return fmt.Errorf("in format %d, a command must fit on one line; run kuberow replay --update before you add one "+
+			"that does not", p.format)
 	case !slices.Contains([]string{"", ">", ">?", "<", "|", "|?", "?"}, mark) && text != anyOrderLine:
 		return fmt.Errorf("expected a line that starts with #, $, !, >, <, |, ?, ignore or a space, got %.80q", text)
 	case p.step == nil || p.step.Setup:
@@ -108,23 +100,27 @@ func (p *parser) line(text string) error {
 	default:
 		return p.recorded(mark, rest)
 	}
-	return nil
 }
 
-func (p *parser) comment(text string) {
+func (p *parser) comment(text string) error {
 	words := squeeze(text)
 	switch {
-	case FormatOf(words) != 0:
-	case p.file.Format >= NestedFormat && text != "" && text[0] != '#': // a setting is not indented
+	case resemblesHeader().MatchString(words):
+	case p.format >= NestedFormat && text != "" && text[0] != '#': // a setting is not indented
 		p.prose = append(p.prose, indent+strings.TrimSpace(text))
 	case strings.HasPrefix(words, simulationHeader):
 		p.file.Simulation = words[len(simulationHeader):]
 	case strings.HasPrefix(words, seedHeader) && p.step == nil:
 		p.file.Seed = words[len(seedHeader):]
-	case words == randomKeysHeader && p.step == nil:
-		p.file.RandomKeys = true
-	case words == NamespaceHeader && p.step == nil:
-		p.file.DelaysNamespaces = true
+	case strings.HasPrefix(words, shellHeader) && p.step == nil && p.format < CurrentFormat: // it was no setting yet
+		p.prose = append(p.prose, indent+words)
+	case strings.HasPrefix(words, shellHeader) && p.step == nil:
+		p.file.Shell = words[len(shellHeader):]
+		if !slices.Contains([]string{"bash", "sh", "dash"}, p.file.Shell) {
+			return fmt.Errorf("the shell must be bash, sh or dash, not %.80q", p.file.Shell)
+		}
+	case (words == randomKeysHeader || words == namespaceHeader) && p.step == nil:
+		p.formerSettings = append(p.formerSettings, words)
 	case p.step == nil && clientsSyntax().MatchString(words):
 		p.file.clients = strings.Fields(words[len(clientsHeader):])
 	case strings.HasPrefix(text, blockIndent): // after an update, it might otherwise continue a block
@@ -132,6 +128,7 @@ func (p *parser) comment(text string) {
 	default:
 		p.prose = append(p.prose, text)
 	}
+	return nil
 }
 
 // ignore adds a rule. Its position is its scope, so a position that could mean either of two commands is an error.

@@ -178,7 +178,7 @@ func TestDateOfAnEarlierDay(t *testing.T) {
 	}
 }
 
-const edited = `# kuberow recording, format 4
+const edited = `# kuberow recording, format 7
 # About the file.
 $ client
 # About the rule.

@@ -150,6 +150,6 @@ func (f *File) Unseen() string {
 func (f *File) HasUnrecordedMutations(run *Run) bool {
 	run.mu.Lock()
 	defer run.mu.Unlock()
-	unrecorded := func(e *Exchange) bool { return len(e.Mutated) > 0 && (f.Format == FlatFormat || e.Background) }
+	unrecorded := func(e *Exchange) bool { return len(e.Mutated) > 0 && e.Background }
 	return slices.ContainsFunc(run.commands, func(c *command) bool { return slices.ContainsFunc(c.exchanges, unrecorded) })
 }

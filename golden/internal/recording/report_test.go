@@ -168,9 +168,7 @@ func TestInputIsCompared(t *testing.T) {
 		}
 	}
 	old := parse(t, header(FlatFormat)+"\n$ a\n> GET /api/v1/pods/a/exec?stdin=true\n    (Upgrade): websocket\n< 101")
-	if len(old.Compare(execWith("a"))) > 0 || old.Unseen() == "" {
-		t.Error("format 3 must pass, and say that it does not compare the input")
-	}
+	wantPart(t, old.Compare(execWith("a")).Text("f", false), "+ (stdin): a")
 }
 
 func TestRoutineNotFoundIsNoRejection(t *testing.T) {

@@ -142,7 +142,7 @@ func (r *Run) UsesNamespace(name string) bool {
 func (r *Run) Hide(text string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return WithoutHashes(hideSecrets(text, r.secrets.replacer(time.Now(), true, NestedFormat), unchanged))
+	return WithoutHashes(hideSecrets(text, r.secrets.replacer(time.Now(), true), unchanged))
 }
 
 func unchanged(text string) string { return text }
@@ -158,14 +158,14 @@ func (r *Run) results(f *File) (all []*result) {
 	defer r.mu.Unlock()
 	statuses := map[string]string{}
 	for i, step := range f.commands()[:len(r.commands)] {
-		all = append(all, r.result(r.commands[i], f.Format, f.rulesOf(step), statuses))
+		all = append(all, r.result(r.commands[i], f.rulesOf(step), statuses))
 	}
 	return all
 }
 
 // result takes and updates the last status that background commands wrote to each object.
-func (r *Run) result(c *command, format int, ignore rules, statuses map[string]string) *result {
-	m := r.masker(c, format)
+func (r *Run) result(c *command, ignore rules, statuses map[string]string) *result {
+	m := r.masker(c)
 	described := result{output: m.output(), exit: c.exit, afterPacked: c.afterPacked}
 	for _, l := range described.output {
 		described.printed = append(described.printed, l.marked("|"))

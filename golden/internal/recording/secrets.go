@@ -24,7 +24,7 @@ type secrets struct {
 	keys map[string]string // by value
 	// A word that is also in a name, image or key, such as the user "postgres", is hidden only in its Secret.
 	public map[string]time.Time
-	// nestedOnly is like keys, for the values that only format 4 masks.
+	// nestedOnly is like keys, for the passwords that only their setting's name reveals.
 	nestedOnly map[string]string
 	decoded    map[string]bool // the passwords of URLs, without their escapes
 	// released is like keys, for the values of Helm releases. Only output hides those; see secrets_packed.go.
@@ -175,8 +175,8 @@ func (s *secrets) publish(name string, at time.Time) {
 const shortestInWord = 10
 
 // replacer finds the secrets that were not public at a time, in the encodings that clients use.
-func (s *secrets) replacer(at time.Time, inOutput bool, format int) *textmask.Matcher {
-	return matcherOf(s.entries(at, inOutput, format))
+func (s *secrets) replacer(at time.Time, inOutput bool) *textmask.Matcher {
+	return matcherOf(s.entries(at, inOutput))
 }
 
 func matcherOf(entries []textmask.Entry) *textmask.Matcher {
@@ -187,15 +187,13 @@ func matcherOf(entries []textmask.Entry) *textmask.Matcher {
 	return &m
 }
 
-func (s *secrets) entries(at time.Time, inOutput bool, format int) (entries []textmask.Entry) {
+func (s *secrets) entries(at time.Time, inOutput bool) (entries []textmask.Entry) {
 	forms := map[string]string{}
 	keys := map[string]string{}
 	if inOutput {
 		maps.Copy(keys, s.released)
 	}
-	if format >= NestedFormat {
-		maps.Copy(keys, s.nestedOnly)
-	}
+	maps.Copy(keys, s.nestedOnly)
 	maps.Copy(keys, s.keys)
 	for _, value := range slices.Sorted(maps.Keys(keys)) {
 		if since, found := s.public[value]; found && !since.After(at) {
@@ -203,7 +201,7 @@ func (s *secrets) entries(at time.Time, inOutput bool, format int) (entries []te
 		}
 		placeholder := hashedSecret(value)
 		forms[base64.StdEncoding.EncodeToString([]byte(value))] = base64Prefix + placeholder
-		if len(value) < textmask.ShortestSecret || format >= NestedFormat && textmask.IsOrdinary(keys[value], value) {
+		if len(value) < textmask.ShortestSecret || textmask.IsOrdinary(keys[value], value) {
 			for _, separator := range []string{"=", ":", ": ", `":"`, `": "`, `': '`, `\":\"`} {
 				forms[keys[value]+separator+value] = keys[value] + separator + placeholder
 			}

@@ -17,7 +17,7 @@ func (s *secrets) learnNested(key, value string) {
 			s.decoded[plain] = true
 		}
 	}
-	for _, password := range textmask.OtherPasswords(value) { // files of format 3 have these in plain text
+	for _, password := range textmask.OtherPasswords(value) {
 		s.nestedOnly[password] = key
 	}
 }
@@ -42,7 +42,7 @@ func hideEncoded(text string, known *textmask.Matcher, next stage) string {
 func (f *File) ExposingLines(run *Run) (lines []int) {
 	run.mu.Lock()
 	defer run.mu.Unlock()
-	known := run.secrets.replacer(time.Now(), false, f.Format)
+	known := run.secrets.replacer(time.Now(), false)
 	for _, s := range f.Steps {
 		if hideSecrets(s.Command, known, unchanged) != s.Command {
 			lines = append(lines, s.Line)

@@ -13,7 +13,7 @@ import (
 
 // A configuration file in a Secret is recorded as one secret per setting, so that a diff can name the one that
 // changed. One more covers all remaining text, so that a comment or an unrecognized line is still compared.
-// These rules are a part of format 4: changing them would fail existing recordings.
+// These rules are a part of the format: changing them would fail existing recordings.
 const otherText = "(other text)"
 
 var (

@@ -163,7 +163,7 @@ func finalWrites(requests []*request, statuses map[string]string) (writes []*req
 func (r *Run) HotLoop(f *File, s *Step) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	m := r.masker(r.current(), f.Format)
+	m := r.masker(r.current())
 	repeats := map[string]*traffic.Repeats{}
 	for _, e := range withoutWaits(r.current().exchanges) {
 		collapsed := e.Background || e.afterWatch && e.subresource == "status"

@@ -83,7 +83,7 @@ func TestUpdateKeepsEditedTraitsOfAnUnchangedValue(t *testing.T) {
 		{putFile("a: old <varies:1>", trait), "{a: $A}", "characters"},
 		{putFile("a: <varies:1>", trait), "{a: new=$A}", "characters"},
 		{putFile("stringData: {a: <varies:1>}", trait), "{kind: Secret, stringData: {a: $A@db}}", "characters"},
-		{flatHeader + putFile("a: <varies:1>", strings.TrimPrefix(trait, "# ")), "{a: $A}", "characters"},
+		{flatHeader + putFile("a: <varies:1>", strings.TrimPrefix(trait, "# ")), "{a: $A}", "!characters"},
 	} {
 		run := func(random string) *Run { return session(t, "PUT /a > "+strings.ReplaceAll(c.body, "$A", random)) }
 		wantPart(t, merge(t, c.file, run("kq3v9zt7w2mx"), run("b8n4hc6rj5df"), run("p7g2ys5ld9ue")).String(), c.want)

@@ -13,31 +13,26 @@ import (
 const (
 	simulationHeader = "# pod-simulation: "
 	seedHeader       = "# deterministic: "
-	randomKeysHeader = "# keys: random"
+	shellHeader      = "# shell: "
 	indent           = "    "
 	blockIndent      = indent + "  "
-	backgroundLine   = "in the background"
-	backgroundKey    = "(background)" // in format 4
+	backgroundLine   = "in the background" // up to format 3
+	backgroundKey    = "(background)"
 	anyOrderLine     = "|* in any order"
 )
-
-func header(format int) string { return fmt.Sprint("# kuberow recording, format ", format) }
 
 // String returns the text that [Parse] reads.
 func (f *File) String() string {
 	f.findBases()
-	lines := []string{header(f.Format)}
+	lines := []string{header(CurrentFormat)}
+	if f.Shell != "" {
+		lines = append(lines, shellHeader+f.Shell)
+	}
 	if f.Simulation != "" {
 		lines = append(lines, simulationHeader+f.Simulation)
 	}
 	if f.Seed != "" {
 		lines = append(lines, seedHeader+f.Seed)
-	}
-	if f.RandomKeys {
-		lines = append(lines, randomKeysHeader)
-	}
-	if f.DelaysNamespaces {
-		lines = append(lines, NamespaceHeader)
 	}
 	if len(f.clients) > 0 {
 		lines = append(lines, clientsHeader+strings.Join(f.clients, " "))
@@ -46,12 +41,12 @@ func (f *File) String() string {
 		if i > 0 && len(f.Steps[i-1].requests) > 0 && !slices.Contains(s.prose, "") {
 			lines = append(lines, "")
 		}
-		lines = append(lines, s.lines(f.Format)...)
+		lines = append(lines, s.lines()...)
 	}
 	return strings.Join(append(lines, f.trailer...), "\n") + "\n"
 }
 
-func (s *Step) lines(format int) []string {
+func (s *Step) lines() []string {
 	lines := slices.Clone(s.prose)
 	if s.Setup {
 		return append(lines, "! "+s.Command)
@@ -62,7 +57,7 @@ func (s *Step) lines(format int) []string {
 		if i == 0 || r.barrier {
 			lines = append(lines, "")
 		}
-		lines = append(lines, r.lines(format)...)
+		lines = append(lines, r.lines()...)
 	}
 	if len(s.requests) > 0 && len(s.output) > 0 {
 		lines = append(lines, "")
@@ -80,7 +75,7 @@ func (s *Step) lines(format int) []string {
 	return lines
 }
 
-func (r *request) lines(format int) []string {
+func (r *request) lines() []string {
 	lines := append(slices.Clone(r.head.comments), r.head.marked(">"))
 	add := func(fields []line) {
 		for _, l := range fields {
@@ -90,17 +85,11 @@ func (r *request) lines(format int) []string {
 			}
 		}
 	}
-	switch {
-	case format >= NestedFormat && r.background:
-		lines = append(lines, r.writeBody(append([]line{{key: backgroundKey, text: "true", typed: true}}, r.sent...))...)
-	case format >= NestedFormat:
-		lines = append(lines, r.writeBody(r.sent)...)
-	case r.background:
-		lines = append(lines, indent+backgroundLine)
-		fallthrough
-	default:
-		add(r.sent)
+	sent := r.sent
+	if r.background {
+		sent = append([]line{{key: backgroundKey, text: "true", typed: true}}, sent...)
 	}
+	lines = append(lines, r.writeBody(sent)...)
 	lines = append(lines, r.aboveStatus...)
 	lines = append(lines, "< "+r.status)
 	add(r.answer)

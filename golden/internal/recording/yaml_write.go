@@ -12,7 +12,7 @@ import (
 	"kuberow/internal/base/lazyregexp"
 )
 
-// Format 4 spells the fields of a request as one indented YAML map.
+// A file spells the fields of a request as one indented YAML map.
 const (
 	ignoredItem  = "<ignored>" // holds the position of a list's item that has no line
 	traitComment = "# " + traitMark

@@ -17,7 +17,6 @@ import (
 // Masks hide what lets somebody in: the data of Secrets, issued tokens, private keys. A value that was in a Secret is
 // remembered, and hidden wherever else it stands. What was in none, such as a password in env, is not recognised.
 type Masks struct {
-	From   int            // the highest number that a file has already
 	number map[string]int // by the value as it is, not in base64
 	words  *textmask.Matcher
 	beside []*regexp.Regexp // values too short to be hidden everywhere, beside their names
@@ -117,7 +116,7 @@ func (m *Masks) hide(under, value string) string {
 	}
 	n, known := m.number[value]
 	if !known {
-		n = m.From + len(m.number) + 1
+		n = len(m.number) + 1
 		m.number[value], m.words = n, nil
 	}
 	if len(value) < textmask.ShortestSecret {
@@ -126,8 +125,7 @@ func (m *Masks) hide(under, value string) string {
 	return secretName(n)
 }
 
-// replacer puts names for values; it is made when it is needed, after all that a body taught. Recordings of formats 1
-// and 2 have any other spelling in plain text, so hiding more would fail them.
+// replacer puts names for values; it is made when it is needed, after all that a body taught.
 func (m *Masks) replacer() *textmask.Matcher {
 	if m.words != nil {
 		return m.words

@@ -1,7 +1,5 @@
 package ripple
 
-// Recordings of formats 1 and 2 contain the results of these functions, so those must not change.
-
 import (
 	"bytes"
 	"encoding/json"

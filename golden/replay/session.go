@@ -1,0 +1,266 @@
+package replay
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"kuberow/golden/internal/recording"
+	"kuberow/golden/internal/script"
+	"kuberow/golden/wire"
+	"kuberow/internal/base/clusterenv"
+	"kuberow/internal/base/screen"
+)
+
+// A session runs the commands of a file once.
+type session struct {
+	*Replay
+	document *document
+	file     *recording.File
+	earlier  int             // runs of this update
+	learned  *recording.File // from those runs; nil in the first
+
+	cluster *cluster
+	pacer   *pacer
+	run     *recording.Run
+
+	env        []string // before it leads to a cluster
+	temp, dir  string   // for replay's own files, and in which the commands start
+	home       *clusterenv.Home
+	kubeconfig commandKubeconfig
+	shell      *shell // nil before the first command
+	jobs       []*job
+
+	latestOutput string          // as the latest foreground command wrote it
+	cleanup      *cleanupWatch   // of that command
+	contacted    bool            // a command has sent a request
+	retried      bool            // a "!" line that may change its shell has failed
+	newFailures  []*commandError // of commands that have no recorded result yet
+	ended        time.Time
+}
+
+// patienceOfStep bounds one command, and the wait for a "!" command to succeed.
+const patienceOfStep = 5 * time.Minute
+
+// runOnce always returns a session. Its end is zero if no command ran.
+func (p *Replay) runOnce(ctx context.Context, d *document, learned *recording.File, earlier int) (s *session, err error) {
+	s = &session{Replay: p, document: d, file: d.file, learned: learned, earlier: earlier}
+	s.run = recording.NewRun(time.Now())
+	if s.cluster, err = p.connect(ctx, d.file); err != nil {
+		return s, err
+	}
+	defer func() { err = errors.Join(err, s.cluster.close()) }()
+	s.pacer = &pacer{cluster: s.cluster, deterministic: s.file.Seed != "" || p.Seed != "", earlier: earlier}
+	if err := s.pacer.start(ctx); err != nil {
+		return s, err
+	}
+	defer s.closeEnvironment()
+	if err := s.openEnvironment(ctx); err != nil {
+		return s, err
+	}
+	err = s.runSteps(ctx)
+	s.ended = time.Now()
+	return s, errors.Join(err, s.endShell(ctx))
+}
+
+func (s *session) printable(report string) string {
+	if s.cluster.disposable {
+		return abridge(report)
+	}
+	return abridge(recording.WithoutHashes(report))
+}
+
+// slowStep is the running time from which an update reports its progress within a run.
+const slowStep = 30 * time.Second
+
+func (s *session) runSteps(ctx context.Context) error {
+	var last *recording.Step
+	for i, step := range s.file.Steps {
+		began := time.Now()
+		if err := s.runStep(ctx, step); err != nil {
+			return fmt.Errorf("line %d: %w", step.Line, err)
+		}
+		if took := time.Since(began); s.Update && took > slowStep {
+			fmt.Fprintf(s.Out, "Line %d took %s.\n", step.Line, took.Round(time.Second))
+		}
+		if !step.Setup {
+			last = step
+		}
+		// The "!" lines below a command may wait for a controller's reaction to it.
+		if last == nil || i+1 < len(s.file.Steps) && s.file.Steps[i+1].Setup {
+			continue
+		}
+		if err := s.awaitControllers(ctx, last); err != nil {
+			return fmt.Errorf("line %d: %w", last.Line, err)
+		}
+	}
+	return nil
+}
+
+var errCannotRun = errors.New("could not run")
+
+// isMissing recognizes the exit statuses with which a shell reports a program that it cannot start.
+func isMissing(exit int) bool { return exit == 126 || exit == 127 }
+
+func (s *session) runStep(ctx context.Context, step *recording.Step) error {
+	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
+	defer cancel()
+	if !step.Setup {
+		s.run.Begin()
+		if !s.file.LacksValues() { // such a file may state a field of any response
+			s.run.DropReads(step)
+		}
+	}
+	if script.IsBackground(step.Runnable()) {
+		return s.startJob(ctx, step)
+	}
+	ctx, waits, release := s.stopAtUnsimulated(ctx, step)
+	defer release()
+	if step.Setup {
+		return s.runSetup(ctx, step, waits)
+	}
+	output, exit, err := s.execute(ctx, step, step.Runnable(), waits)
+	isExpected := err == nil && (exit == 0 || exit == step.Exit())
+	if !isExpected {
+		s.adviseOnHome(step)
+	}
+	endedShell := errors.Is(err, errShellEnded)
+	if err != nil && !endedShell {
+		return s.cannotRun(ctx, step, output, err)
+	}
+	s.run.End(output, exit)
+	s.shell.kept.add([]byte(output))
+	if isExpected {
+		return s.cluster.settleCommand(ctx)
+	}
+	failure := s.describeFailure(ctx, step, output, exit, endedShell)
+	if isMissing(exit) && !endedShell {
+		return fmt.Errorf("the command %w: %s\nIf that status is intended, add \"? %d\" below the command",
+			errCannotRun, failure.describe(), exit)
+	}
+	// An update would wait for the same timeout in each run, and then record it as the expected result.
+	if endedShell || step.BeginsToFail(exit) || s.Update && timedOut(step.Command, output, exit) {
+		return failure
+	}
+	s.newFailures = append(s.newFailures, failure)
+	return s.cluster.settleCommand(ctx)
+}
+
+func (s *session) cannotRun(ctx context.Context, step *recording.Step, output string, err error) error {
+	output = screen.Escape(abridge(s.run.Hide(output)))
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		err = fmt.Errorf("it did not exit within %s:\n%s%s", patienceOfStep, output, s.explainWait(ctx))
+	case errors.Is(err, errSyntax), errors.Is(err, errShellEnded):
+		err = fmt.Errorf("%w:\n%s%s", err, output, s.explainCommand(step))
+	}
+	return fmt.Errorf("%q %w: %w", step.Title(), errCannotRun, err)
+}
+
+// execute runs a command once, behind a proxy of its own.
+func (s *session) execute(
+	ctx context.Context, step *recording.Step, command string, waits *waitWatch,
+) (output string, exit int, err error) {
+	var bypassed atomic.Bool
+	namespaces := s.newNamespaceHold()
+	cleanup := &cleanupWatch{}
+	s.cleanup = cleanup
+	o := &observer{
+		run: s.run, home: s.home, compares: func(*wire.Exchange) bool { return !step.Setup },
+		before: func(e *wire.Exchange) {
+			if s.bypassesCopy(e) {
+				bypassed.Store(true)
+			}
+			cleanup.observe(e)
+			namespaces.pace(ctx, e, func() { s.pacer.before(ctx, e) })
+		},
+	}
+	proxy, _, err := s.openForeground(witnesses{o, waits})
+	if err != nil {
+		return "", 0, err
+	}
+	surroundProxy(s.run, proxy)
+	s.latestOutput, exit, err = s.shell.run(ctx, expandLine(command, proxy.Address()))
+	cleanup.end(time.Now())
+	_ = proxy.Close() // its listeners have nothing to flush
+	s.contacted = s.contacted || proxy.Used()
+	if ctx.Err() == nil {
+		err = errors.Join(err, s.pacer.finish(ctx), namespaces.finish(ctx), s.noteKubeconfig(step.Line))
+	}
+	if bypassed.Load() {
+		err = errors.Join(err, s.noteBypass(step.Line))
+	}
+	if !step.Setup { // which may be waiting for the server
+		err = errors.Join(err, o.err())
+	}
+	return s.home.RealPaths(s.latestOutput), exit, err
+}
+
+// runSetup repeats a "!" command until it succeeds. Each attempt starts in the same directory.
+func (s *session) runSetup(ctx context.Context, step *recording.Step, waits *waitWatch) error {
+	const patience = 5 * time.Second // before the user learns why nothing happens
+	began := time.Now()
+	reported := false
+	failure := fmt.Sprintf("%q did not exit", step.Title())
+	prepare := `kuberow_dir=$PWD`
+	for {
+		var output string
+		var exit int
+		_, err := s.shell.ask(ctx, prepare)
+		if err == nil {
+			output, exit, err = s.execute(ctx, step, asAttempt(step.Runnable()), waits)
+		}
+		switch {
+		case errors.Is(ctx.Err(), context.DeadlineExceeded):
+			s.adviseOnHome(step)
+			return fmt.Errorf("gave up after %s: %s%s", time.Since(began).Round(time.Second), failure, s.explainWait(ctx))
+		case err != nil:
+			return s.cannotRun(ctx, step, output, err)
+		case exit == 0:
+			return s.cluster.settleCommand(ctx)
+		}
+		failed := &commandError{step: step, exit: exit, output: s.run.Hide(output), advice: s.explainCommand(step)}
+		failure = failed.describe()
+		if isMissing(exit) {
+			s.adviseOnHome(step)
+			return fmt.Errorf("the command %w: %s", errCannotRun, failure)
+		}
+		if !reported && time.Since(began) > patience {
+			reported = true
+			fmt.Fprintf(s.Out, "Retrying line %d for up to %s, because %s%s\n",
+				step.Line, patienceOfStep, failure, s.explainFailure(ctx, step.Command, output, exit))
+			if advice := s.home.Advice(s.latestOutput, step.Runnable()); advice != "" {
+				fmt.Fprintln(s.Out, advice)
+			}
+		}
+		s.retried = s.retried || script.MayChangeShell(step.Runnable())
+		prepare = `\command test "$PWD" = "$kuberow_dir" || \command cd "$kuberow_dir"`
+		_ = sleep(ctx, retryPause(time.Since(began))) // the next attempt notices a timeout
+	}
+}
+
+// retryPause grows with the wait, so that a "!" command that never succeeds does not keep a core busy.
+func retryPause(waited time.Duration) time.Duration {
+	return min(max(waited/10, 100*time.Millisecond), 5*time.Second)
+}
+
+// endShell gives an EXIT trap a proxy, because on the user's own server it may have to clean up. It is not compared.
+func (s *session) endShell(ctx context.Context) error {
+	canRun := ctx.Err() == nil && s.shell.isRunning() && s.kubeconfig.lost == nil
+	if !canRun {
+		return nil
+	}
+	proxy, _, err := s.openForeground(witnesses{})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = proxy.Close() }() // its listeners have nothing to flush
+	ctx, cancel := context.WithTimeout(ctx, patienceOfStep)
+	defer cancel()
+	if err := s.shell.end(ctx); err != nil {
+		return fmt.Errorf("run the shell's EXIT trap: %w", err)
+	}
+	return nil
+}
