@@ -72,15 +72,20 @@ func (b *batch) run(ctx context.Context, ids []int64) error {
 	return nil
 }
 
-// read groups the rows. It keeps none of their values, which may be large.
+// read groups the rows, and finishes those that a trigger has refused. It keeps no values, which may be large.
 func (b *batch) read(ctx context.Context, ids []int64) (all []statement, _ error) {
 	var last sqlstore.Proposal
+	var refused []sqlstore.Outcome
 	for _, id := range ids {
 		p, pending, err := b.server.Store.Proposal(ctx, id)
 		if err != nil {
 			return nil, err
 		}
 		if !pending {
+			continue
+		}
+		if p.Error != "" {
+			refused = append(refused, sqlstore.Outcome{ID: id, Refusal: p.Error})
 			continue
 		}
 		deletes := p.Verb == "delete" || strings.HasPrefix(p.Command, "DELETE ")
@@ -93,6 +98,9 @@ func (b *batch) read(ctx context.Context, ids []int64) (all []statement, _ error
 		if to, err := b.server.target(p); err == nil && (deletes || p.Verb != "update") {
 			s.keys = append(s.keys, claimedKey(to))
 		}
+	}
+	if len(refused) > 0 {
+		return all, b.server.Store.FinishProposals(ctx, refused...)
 	}
 	return all, nil
 }

@@ -106,3 +106,19 @@ func TestDeletingWhatHasGoneChangesNothing(t *testing.T) {
 		t.Errorf("the result is %q, want done without a revision", got)
 	}
 }
+
+func TestAFailedStatementRefusesTheDeletionsOfItsTransaction(t *testing.T) {
+	e := newEditor(t)
+	e.db.SetMaxOpenConns(1)
+	e.db.MustExec("BEGIN; DELETE FROM deployments")
+	if _, err := e.db.Exec(insertOf([3]string{"ConfigMap", `"name":"a","namespace":"missing"`})); err == nil {
+		t.Fatal("a missing namespace was accepted")
+	}
+	e.db.MustExec("COMMIT")
+	e.expect("namespace does not exist", "[1,null,null]")
+	e.db.MustExec("DELETE FROM deployments")
+	e.apply()
+	if got := e.query(`SELECT group_concat(status, ' ' ORDER BY id) FROM proposal`); got != "refused refused done" {
+		t.Errorf("the rows are %s, want only the second deletion done", got)
+	}
+}

@@ -10,9 +10,14 @@ import (
 //go:embed proposal.sql
 var proposalSQL string
 
+//go:embed proposal_checks.sql
+var proposalChecks string
+
 // proposalTriggers lists the triggers of proposal.sql.
 func proposalTriggers() (all []schemaObject) {
-	for text := range strings.SplitAfterSeq(strings.TrimSpace(proposalSQL), "\nEND;") {
+	checks := Reject("coalesce(NEW.command, 'INSERT INTO proposal')", strings.Split(proposalChecks, ";\n\n")...)
+	script := strings.Replace(proposalSQL, "$checks", checks, 1)
+	for text := range strings.SplitAfterSeq(strings.TrimSpace(script), "\nEND;") {
 		if words := strings.Fields(text); len(words) > 0 {
 			text = strings.Trim(text, "\n;")
 			all = append(all, schemaObject{Type: "trigger", Name: words[2], Table: "proposal", SQL: text})
@@ -29,6 +34,7 @@ type Proposal struct {
 	Verb, UID    string
 	Base         int64
 	Command, Run string
+	Error        string // a trigger's reason to refuse it; see Reject
 }
 
 // How a proposal ends.
@@ -55,8 +61,9 @@ func (s *Store) PendingProposals(ctx context.Context) (ids []int64, err error) {
 func (s *Store) Proposal(ctx context.Context, id int64) (p Proposal, pending bool, err error) {
 	err = s.query(ctx, "read a proposal", func(c *conn) error {
 		err := c.get(`SELECT id, key, value, patch, coalesce(verb, ''), coalesce(uid, ''), coalesce(base, 0),
-			coalesce(command, ''), coalesce(run, '') FROM proposal WHERE id = ? AND status = 'pending'`, []any{id},
-			&p.ID, &p.Key, &p.Value, &p.Patch, &p.Verb, &p.UID, &p.Base, &p.Command, &p.Run)
+			coalesce(command, ''), coalesce(run, ''), coalesce(error, '')
+			FROM proposal WHERE id = ? AND status = 'pending'`, []any{id},
+			&p.ID, &p.Key, &p.Value, &p.Patch, &p.Verb, &p.UID, &p.Base, &p.Command, &p.Run, &p.Error)
 		pending = err == nil
 		if noRows(err) {
 			return nil

@@ -138,7 +138,7 @@ var introduced = map[string]int64{
 	"client_compaction": 3, "raft_lab": 3, "raft_overwritten": 3, "raft_progress": 3, "kv_ended": 3,
 	"volume_file": 4, "container_log": 4, "setting": 4,
 	"api_request": 5, "fault_rule": 5,
-	"proposal_pending": 6, "trigger proposal_check": 6, "trigger proposal_run": 6,
+	"proposal_pending": 6, "trigger proposal_check": 6, "trigger proposal_run": 6, "trigger proposal_fail": 6,
 }
 
 // conflicts reports whether an object in a file of the given version is the user's, and has a name that kuberow

@@ -180,7 +180,7 @@ func (s *store) outcomeOf(t *testing.T, statement string) string {
 	err := s.Get(&proposals, `
 		SELECT count(*) || ' proposals of ' || count(DISTINCT run) || ' statement: ' ||
 			json_group_array(json_array(key, value, patch, command))
-		FROM proposal`)
+		FROM proposal WHERE error IS NULL`)
 	if err != nil {
 		t.Fatal(err)
 	}

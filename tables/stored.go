@@ -165,3 +165,24 @@ var PodsRow = sync.OnceValue(func() string {
 	}
 	return "(" + regexp.MustCompile(`--.*`).ReplaceAllString(row, "") + pods.ownKind() + ")"
 })
+
+// CopyUserViews adds the user's own views of an attached database to the main one, which has no views yet. It copies
+// their rows, because executing a text from someone else's file could do more than create a view.
+func CopyUserViews(ctx context.Context, conn Conn, database string) error {
+	source, err := readSchema(ctx, conn, database)
+	if err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(source.objects)) {
+		o := source.objects[name]
+		if o.Type != "view" || !source.taken(name) {
+			continue
+		}
+		_, err := conn.ExecContext(ctx, `PRAGMA writable_schema = ON;
+			INSERT INTO main.sqlite_schema VALUES ('view', ?1, ?1, 0, ?2); PRAGMA writable_schema = RESET`, o.Name, o.SQL)
+		if err != nil {
+			return fmt.Errorf("copy the view %s: %w", o.Name, err)
+		}
+	}
+	return nil
+}

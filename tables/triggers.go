@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"kuberow/sqlstore"
 )
 
 // Some views can be written. Their triggers insert a row into the table proposal, which the server passes through the
@@ -14,7 +16,7 @@ import (
 //	UPDATE labels SET value = 'shop' WHERE resource = 'pods' AND name = 'web-1' AND label = 'app';
 //
 // A shorthand makes the same kind of proposal as all_objects, but with a patch, which needs no field that an encrypted
-// Secret hides. The checks that all views share are in sqlstore/proposal.sql.
+// Secret hides. The checks that all views share are in sqlstore/proposal_checks.sql.
 
 // replicas lists the views that can be scaled, each with the column that can be set instead of replicas. In 2/5, the
 // number after the slash counts.
@@ -69,13 +71,20 @@ func propose(command, verb, key, columns, values string) string {
 		" FROM (SELECT %s AS key) LEFT JOIN live USING (key);", columns, text(command), verb, values, key)
 }
 
+// reject returns the statements that fail the write if one of the checks does.
+func reject(command string, checks ...string) string {
+	return sqlstore.Reject(text(command), checks...)
+}
+
 // rejectInsert replaces SQLite's error, which does not say what to do. It yields to a user's own trigger.
 func rejectInsert(view, advice string) View {
 	name := view + "_no_insert"
 	message := "cannot insert into this view; use " + advice + ", or INSERT INTO proposal (key, value)"
-	return View{Name: name, SQL: fmt.Sprintf(`CREATE TRIGGER %s INSTEAD OF INSERT ON %s BEGIN SELECT RAISE(ABORT, %s)
-  FROM sqlite_schema WHERE lower(tbl_name) = %s AND sql LIKE '%%INSTEAD OF INSERT%%' GROUP BY type HAVING count(*) = 1; END`,
-		quote(name), quote(view), text(message), text(view))}
+	check := fmt.Sprintf(`SELECT RAISE(FAIL, %s)
+  FROM sqlite_schema WHERE lower(tbl_name) = %s AND sql LIKE '%%INSTEAD OF INSERT%%' GROUP BY type HAVING count(*) = 1`,
+		text(message), text(view))
+	return View{Name: name, SQL: fmt.Sprintf("CREATE TRIGGER %s INSTEAD OF INSERT ON %s BEGIN %s END",
+		quote(name), quote(view), reject("INSERT INTO "+view, check))}
 }
 
 // protectColumns fails an UPDATE that changes any column but the writable ones, or every UPDATE if there are none.
@@ -97,19 +106,21 @@ func (t Table) protectColumns(writable ...string) View {
 	if t.Name != "all_objects" {
 		message += "; to change any field, use UPDATE all_objects SET json = json_set(json, ...)"
 	}
-	return trigger(t.Name, "read_only", "UPDATE", condition, "SELECT RAISE(ABORT, "+text(message)+");")
+	return trigger(t.Name, "read_only", "UPDATE", condition, reject("UPDATE "+t.Name, "RAISE(FAIL, "+text(message)+")"))
 }
 
 // scaleTrigger proposes the number in replicas or in the other column, whichever has changed.
 func scaleTrigger(view, column, key string) View {
-	patch := fmt.Sprintf(`(SELECT json_object('spec', json_object('replicas', CASE
-    WHEN NEW.%[1]s IS NOT OLD.%[1]s AND CAST(n AS TEXT) IS NOT other
-      THEN RAISE(ABORT, 'replicas and %[1]s are the same field; set only one of them')
-    WHEN n <> '' AND n NOT GLOB '*[^0-9]*' THEN CAST(n AS INTEGER)
-    ELSE RAISE(ABORT, 'the value must be a number of replicas, such as 5') END))
+	from := fmt.Sprintf(`
   FROM (SELECT iif(NEW.replicas IS OLD.replicas, other, NEW.replicas) AS n, other
-    FROM (SELECT substr(NEW.%[1]s, instr(NEW.%[1]s, '/') + 1) AS other)))`, column)
-	return trigger(view, "replicas", "UPDATE OF replicas, "+column, "",
+    FROM (SELECT substr(NEW.%[1]s, instr(NEW.%[1]s, '/') + 1) AS other))`, column)
+	check := fmt.Sprintf(`SELECT CASE
+    WHEN NEW.%[1]s IS NOT OLD.%[1]s AND CAST(n AS TEXT) IS NOT other
+      THEN RAISE(FAIL, 'replicas and %[1]s are the same field; set only one of them')
+    WHEN n IS NULL OR n = '' OR n GLOB '*[^0-9]*'
+      THEN RAISE(FAIL, 'the value must be a number of replicas, such as 5') END`, column)
+	patch := "(SELECT json_object('spec', json_object('replicas', CAST(n AS INTEGER)))" + from + ")"
+	return trigger(view, "replicas", "UPDATE OF replicas, "+column, "", reject("UPDATE "+view, check+from),
 		propose("UPDATE "+view, "update", key, "base, patch", "id, "+patch))
 }
 
@@ -123,7 +134,7 @@ func labelTriggers() []View {
 	return []View{
 		rejectInsert("labels", "UPDATE all_objects SET json = json_set(json, '$.metadata.labels.NAME', 'VALUE')"),
 		trigger("labels", "delete", "DELETE", "", patch("DELETE FROM labels", remove)),
-		trigger("labels", "update", "UPDATE OF label, value", "", checkLabel,
+		trigger("labels", "update", "UPDATE OF label, value", "", reject("UPDATE labels", checkLabel),
 			patch("UPDATE labels", "iif(NEW.label = OLD.label, json_object(OLD.label, NEW.value || ''),\n"+
 				"      json_object(OLD.label, NULL, NEW.label || '', NEW.value || ''))")),
 	}
@@ -131,7 +142,7 @@ func labelTriggers() []View {
 
 const checkLabel = `SELECT CASE
     WHEN NEW.label IS NULL OR NEW.value IS NULL
-      THEN RAISE(ABORT, 'the name and value of a label cannot be NULL; to remove it, use DELETE FROM labels')
+      THEN RAISE(FAIL, 'the name and value of a label cannot be NULL; to remove it, use DELETE FROM labels')
     WHEN NEW.label <> OLD.label AND EXISTS (SELECT * FROM label WHERE key = OLD.key AND name = NEW.label)
-      THEN RAISE(ABORT, 'the object already has a label of that name')
+      THEN RAISE(FAIL, 'the object already has a label of that name')
   END;`

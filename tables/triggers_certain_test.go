@@ -11,6 +11,13 @@ func TestCertainRefusalsAreSQLErrors(t *testing.T) {
 	const crds = "/registry/apiextensions.k8s.io/customresourcedefinitions/"
 	s.put(t, write{key: crds + "backups.example.com", value: `{"metadata":{"name":"backups.example.com"},
 		"spec":{"group":"example.com","scope":"Namespaced","names":{"kind":"Backup"},"versions":[{"name":"v1"}]}}`})
+	s.put(t, write{key: crds + "notes.free.io", value: `{"spec":{"group":"free.io","names":{"kind":"Note"},
+		"versions":[{"schema":{"openAPIV3Schema":{"x-kubernetes-preserve-unknown-fields":true}}}]}}`})
+	s.put(t, write{key: "/registry/endpointslices/default/a", value: `{"kind":"EndpointSlice","spec":{"ports":null}}`})
+	insertSpec := func(version, kind, spec string) string {
+		return `INSERT INTO all_objects (json) VALUES ('{"apiVersion":"` + version + `","kind":"` + kind +
+			`","metadata":{"name":"new"},"spec":` + spec + `}');`
+	}
 	set := func(arguments string) string {
 		return "UPDATE all_objects SET json = json_set(json, " + arguments + ")" + isWeb + ";"
 	}
@@ -34,6 +41,16 @@ func TestCertainRefusalsAreSQLErrors(t *testing.T) {
 		{set("'$.spec', NULL"), "a value is NULL"},
 		{set(`'$.metadata.labels."a.b/c"', NULL`), "a value is NULL"},
 		{set("'$.stringData.password', NULL"), "a value is NULL"},
+		{set("'$.spec.minReadySeconds', (SELECT 5 WHERE 0)"), "a value is NULL"},
+		{set("'$.spec.env', json_array(json_object('name', 'L', 'value', NULL))"), "a value is NULL"},
+		{set("'$.spec.args', json_array('a', NULL)"), "a value is NULL"},
+		{set("'$.data.creationTimestamp', NULL"), "a value is NULL"},
+		{insert("v1", "Pod", `"name":"p","namespace":null`), "a value is NULL"},
+		{insertSpec("v1", "Service", `{"selector":{"app":null}}`), "a value is NULL"},
+		{insertSpec("v1", "Service", `{"ports":null}`), "a value is NULL"},
+		{insertSpec("example.com/v1", "Backup", `{"a":null}`), "a value is NULL"},
+		{insert("free.io/v1", "Note", `"name":"n","namespace":null`), "a value is NULL"},
+		{"INSERT INTO proposal (key, value) VALUES (NULL, '{}')", "key is NULL"},
 		{"UPDATE labels SET value = NULL", "cannot be NULL"},
 
 		{set("'$.spec.a', hex(zeroblob(800000))"), "too large"},
@@ -65,7 +82,10 @@ func TestCertainRefusalsAreSQLErrors(t *testing.T) {
 		set("'$.spec.template.metadata.creationTimestamp', NULL"):                                   "1",
 		set("'$.spec.a', hex(zeroblob(700000))"):                                                    "1",
 		insert("v1", "PersistentVolume", elsewhere):                                                 "1",
-		insert("v1", "ConfigMap", `"name":"web","annotations":null`):                                "1",
+		insert("v1", "ConfigMap", `"name":"web","uid":null,"creationTimestamp":null`):               "1",
+		insertSpec("free.io/v1", "Note", `{"a":[null]}`):                                            "1",
+		insertSpec("discovery.k8s.io/v1", "EndpointSlice", `{"ports":null}`):                        "1",
+		insertSpec("v1", "ClusterRole", `{},"aggregationRule":{},"rules":null`):                     "1",
 		insert("v1", "Pod", `"generateName":"p"`) + insert("v1", "Pod", `"generateName":"p"`):       "2",
 		insert("v1", "Namespace", `"name":"shop"`) + insert("v1", "Pod", elsewhere):                 "2",
 		remove + insert("apps/v1", "Deployment", `"name":"web"`):                                    "2",
@@ -91,4 +111,13 @@ func TestJSONBIsAccepted(t *testing.T) {
 	s.MustExec("UPDATE all_objects SET json = jsonb_set(json, '$.spec.replicas', 3)" + isWeb)
 	s.MustExec("INSERT INTO all_objects (json) VALUES (jsonb(" + podJSON + "))")
 	s.expect(t, "SELECT value FROM proposal ORDER BY id", strings.Replace(webJSON, "2", "3", 1), strings.Trim(podJSON, "'"))
+}
+
+func TestAnEarlierVersionKeepsItsNulls(t *testing.T) {
+	s := openWithObjects(t)
+	earlier := strings.Replace(webJSON, "2", "null", 1)
+	s.put(t, write{key: webKey, value: earlier})
+	s.put(t, write{key: webKey, value: webJSON})
+	s.MustExec("UPDATE all_objects SET json = ?"+isWeb, earlier)
+	s.expect(t, "SELECT value FROM proposal", earlier)
 }

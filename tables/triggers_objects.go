@@ -21,10 +21,12 @@ func objectTriggers() []View {
   AND `
 	return []View{
 		trigger(view, "create", "INSERT", noUserTrigger(view, "INSERT"),
-			requireObject, rejectEncrypted(newJSON), rejectOtherColumns, proposeCreate()),
+			reject("INSERT INTO "+view, requireObject, rejectEncrypted(newJSON), rejectOtherColumns, rejectName()),
+			"INSERT INTO proposal (command, verb, value, key) SELECT 'INSERT INTO all_objects', 'create', j, key"+fromNew),
 		trigger(view, "edit", "UPDATE", changed+noUserTrigger(view, "UPDATE"),
-			rejectEncrypted("OLD.json"), requireObject,
-			propose("UPDATE "+view, "update", "OLD.key", "base, value", "id, json("+newJSON+")"), rejectStatus),
+			reject("UPDATE "+view, rejectEncrypted("OLD.json"), requireObject),
+			propose("UPDATE "+view, "update", "OLD.key", "base, value", "id, json("+newJSON+")"),
+			reject("UPDATE "+view, rejectStatus)),
 		trigger(view, "remove", "DELETE", noUserTrigger(view, "DELETE"),
 			propose("DELETE FROM "+view, "delete", "OLD.key", "uid", "uid")),
 	}
@@ -35,14 +37,14 @@ const newJSON = "iif(typeof(NEW.json) <> 'blob' OR json_valid(CAST(NEW.json AS T
 	"CAST(NEW.json AS TEXT), json(NEW.json))"
 
 const requireObject = `SELECT CASE
-    WHEN j IS NULL THEN RAISE(ABORT, 'json must be a JSON object, but is NULL; did a subquery find no row?')
-    WHEN NOT json_valid(j) THEN RAISE(ABORT, 'json must be a JSON object, but is not valid JSON')
+    WHEN j IS NULL THEN RAISE(FAIL, 'json must be a JSON object, but is NULL; did a subquery find no row?')
+    WHEN NOT json_valid(j) THEN RAISE(FAIL, 'json must be a JSON object, but is not valid JSON')
     WHEN json_type(j, '$.apiVersion') IS NOT 'text' OR json_type(j, '$.kind') IS NOT 'text'
-      THEN RAISE(ABORT, 'json must be a whole JSON object, with apiVersion and kind')
+      THEN RAISE(FAIL, 'json must be a whole JSON object, with apiVersion and kind')
   END FROM (SELECT ` + newJSON + ` AS j);`
 
 // rejectOtherColumns lets an INSERT repeat the object's kind, namespace and name, but set nothing else beside it.
-const rejectOtherColumns = `SELECT RAISE(ABORT, 'only json can be written in all_objects')
+const rejectOtherColumns = `SELECT RAISE(FAIL, 'only json can be written in all_objects')
   FROM (SELECT ` + newJSON + ` AS j)
   WHERE coalesce(NEW.api_group, NEW.resource, NEW.created, NEW.uid, NEW.key, NEW.id) IS NOT NULL
     OR NEW.kind <> json_extract(j, '$.kind')
@@ -51,7 +53,7 @@ const rejectOtherColumns = `SELECT RAISE(ABORT, 'only json can be written in all
 
 // rejectEncrypted fails the statement, so that the new values are not even stored in a proposal.
 func rejectEncrypted(object string) string {
-	return fmt.Sprintf(`SELECT RAISE(ABORT, 'this Secret is encrypted, so all_objects hides its fields; use kubectl')
+	return fmt.Sprintf(`SELECT RAISE(FAIL, 'this Secret is encrypted, so all_objects hides its fields; use kubectl')
   WHERE json_extract(%[1]s, '$.kind') = 'Secret' AND json_extract(%[1]s, '$.data') GLOB 'k8s:enc:*';`, object)
 }
 
@@ -61,7 +63,7 @@ const definitions = `SELECT value AS crd FROM live JOIN kv USING (id)
 
 // rejectStatus fails an edit of nothing but a status that the API server ignores. It does so for every kind but a
 // custom resource without the status subresource.
-const rejectStatus = `SELECT RAISE(ABORT,
+const rejectStatus = `SELECT RAISE(FAIL,
     'status cannot be changed: the API server ignores it except on the status subresource, which controllers write')
   FROM (SELECT json(` + newJSON + `) AS j)
   WHERE j <> json(OLD.json) AND json_remove(j, '$.status') = json_remove(OLD.json, '$.status')
@@ -69,11 +71,10 @@ const rejectStatus = `SELECT RAISE(ABORT,
       WHERE json_extract(crd, '$.metadata.name') = OLD.resource || '.' || OLD.api_group
         AND json_type(v.value, '$.subresources.status') IS NULL);`
 
-// proposeCreate rejects a name that is taken and a namespace that is missing, and otherwise adds the proposal. Until
-// the server fills in the object's key, that is its kind and name, with the namespace unless that is default.
+// rejectName rejects a name that is taken and a namespace that is missing.
 //
 // Outside the built-in kinds and the CRDs, it is not certain that a kind has a namespace at all.
-func proposeCreate() string {
+func rejectName() string {
 	var namespaced []string
 	for _, t := range All() {
 		for _, r := range t.Resources {
@@ -82,32 +83,37 @@ func proposeCreate() string {
 			}
 		}
 	}
-	return `INSERT INTO proposal (command, verb, value, key)
-  SELECT 'INSERT INTO all_objects', 'create', j, CASE
+	return `SELECT CASE
     WHEN EXISTS (SELECT * FROM resource AS r CROSS JOIN live AS l CROSS JOIN kv USING (id)
         WHERE r.api_group = n.api_group AND l.key IN (prefix || n.name, prefix || n.namespace || '/' || n.name)
           AND iif(json_valid(value), json_extract(value, '$.kind'), NULL) = kind
-          AND NOT EXISTS (SELECT * FROM proposal WHERE key = l.key AND status = 'pending' AND verb = 'delete'))
-      THEN RAISE(ABORT, 'an object of this kind and name already exists; UPDATE it, or DELETE it first')
+          AND NOT EXISTS (SELECT * FROM proposal WHERE key = l.key AND status = 'pending' AND verb = 'delete'
+            AND error IS NULL))
+      THEN RAISE(FAIL, 'an object of this kind and name already exists; UPDATE it, or DELETE it first')
     WHEN n.name <> '' AND EXISTS (SELECT * FROM proposal WHERE key = n.key AND status = 'pending'
         AND json_extract(value, '$.apiVersion') = json_extract(j, '$.apiVersion'))
-      THEN RAISE(ABORT, 'an object of this kind and name already exists in a pending proposal')
+      THEN RAISE(FAIL, 'an object of this kind and name already exists in a pending proposal')
     WHEN NOT EXISTS (SELECT * FROM proposal WHERE status = 'pending' AND verb IS NOT 'delete'
         AND key IN ('Namespace ' || n.namespace, '/registry/namespaces/' || n.namespace))
       AND NOT EXISTS (SELECT * FROM live AS l WHERE key = '/registry/namespaces/' || n.namespace
-        AND NOT EXISTS (SELECT * FROM proposal WHERE key = l.key AND status = 'pending' AND verb = 'delete'))
+        AND NOT EXISTS (SELECT * FROM proposal WHERE key = l.key AND status = 'pending' AND verb = 'delete'
+            AND error IS NULL))
       AND (instr(' ` + strings.Join(namespaced, " ") + ` ',
           ' ' || n.api_group || '/' || lower(iif(kind GLOB '*y', rtrim(kind, 'y') || 'ie',
             iif(kind GLOB '*ss', kind || 'e', rtrim(kind, 's')))) || 's ')
         OR EXISTS (SELECT * FROM (` + definitions + `)
           WHERE json_extract(crd, '$.spec.group', '$.spec.names.kind', '$.spec.scope')
             = json_array(n.api_group, kind, 'Namespaced')))
-      THEN RAISE(ABORT, 'the object''s namespace does not exist, or is being deleted; INSERT the Namespace first')
-    ELSE n.key END
+      THEN RAISE(FAIL, 'the object''s namespace does not exist, or is being deleted; INSERT the Namespace first')
+    END` + fromNew
+}
+
+// fromNew describes the inserted object. Until the server fills in its key, that is its kind and name, with the
+// namespace unless that is default.
+const fromNew = `
   FROM (SELECT *, substr(version, 1, max(instr(version, '/') - 1, 0)) AS api_group,
       kind || coalesce(' ' || iif(namespace = 'default' OR kind = 'Namespace', '', namespace || '/') || name, '') AS key
     FROM (SELECT j, json_extract(j, '$.apiVersion') AS version, json_extract(j, '$.kind') AS kind,
         coalesce(nullif(json_extract(j, '$.metadata.namespace'), ''), 'default') AS namespace,
         json_extract(j, '$.metadata.name') AS name
       FROM (SELECT json(` + newJSON + `) AS j))) AS n;`
-}

@@ -45,7 +45,8 @@ func (s *store) expectWrite(t *testing.T, statement, want string) {
 			out, failure = exec.CommandContext(t.Context(), program, s.path, statement).CombinedOutput()
 		}
 		var got []string
-		if err := s.Select(&got, `SELECT concat_ws(' ', key, verb, uid, base, value, patch) FROM proposal ORDER BY id`); err != nil {
+		if err := s.Select(&got, `SELECT concat_ws(' ', key, verb, uid, base, value, patch) FROM proposal
+			WHERE error IS NULL ORDER BY id`); err != nil {
 			t.Fatal(err)
 		}
 		ok := strings.Join(got, "\n") == want
@@ -129,7 +130,7 @@ func TestEveryOtherColumnIsProtected(t *testing.T) {
 			t.Errorf("setting the columns of %s to their own values: %v", view, err)
 		}
 	}
-	s.expect(t, "SELECT count(*) FROM proposal", "0")
+	s.expect(t, "SELECT count(*) FROM proposal WHERE error IS NULL", "0")
 }
 
 func TestTriggersYieldToThoseOfUsers(t *testing.T) {

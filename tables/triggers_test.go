@@ -15,5 +15,5 @@ func TestInsertIntoAViewPointsToProposal(t *testing.T) {
 	s.MustExec(`CREATE TRIGGER pods_insert INSTEAD OF INSERT ON pods BEGIN
 		INSERT INTO proposal (key, value) VALUES (NEW.name, '{}'); END`)
 	s.MustExec(`INSERT INTO pods (name) VALUES ('own')`)
-	s.expect(t, `SELECT key FROM proposal`, "own")
+	s.expect(t, `SELECT key FROM proposal WHERE error IS NULL`, "own")
 }

@@ -54,8 +54,13 @@ func ForkWithHistory(ctx context.Context, dir, into string, revision int64) erro
 		return err
 	}
 	defer func() { _ = source.Close() }()
-	return createDatabase(into, func(path string) error { return copyPast(ctx, source.path, path, revision, "", nil) })
+	script := fmt.Sprintf(rejectProposals, revision)
+	return createDatabase(into, func(path string) error { return copyPast(ctx, source.path, path, revision, script, nil) })
 }
+
+// rejectProposals fails an SQL write, which no server would apply.
+const rejectProposals = `CREATE TRIGGER main.proposal_read_only BEFORE INSERT ON proposal BEGIN SELECT RAISE(ABORT,
+	'this is a read-only view of revision %[1]d; create a writable copy with kuberow fork --at %[1]d DIR'); END;`
 
 // CopyAt writes the database of ForkWithHistory for queries alone, so without the tables that only a server needs.
 // It has the built-in views and those of the given custom resources.
@@ -66,7 +71,7 @@ func CopyAt(ctx context.Context, from, path string, revision int64, custom []tab
 }
 
 // copyPast writes a fork and the history before the revision, which a fork leaves out. Then it runs a script, for
-// which the original is attached as source, and installs the views.
+// which the original is attached as source, and installs the user's views and kuberow's.
 func copyPast(
 	ctx context.Context, from, path string, revision int64, then string, custom []tables.Definition,
 ) (err error) {
@@ -85,7 +90,15 @@ func copyPast(
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	script := fmt.Sprintf(copyHistory, sqlstore.Columns("kv"), sqlstore.Columns("request"), sqlstore.Columns("raft_log"))
-	if _, err := db.ExecContext(ctx, script+then+"COMMIT; DETACH source", source); err != nil {
+	db.SetMaxOpenConns(1) // the transaction and the attached file belong to one connection
+	_, err = db.ExecContext(ctx, script+then, source)
+	if err == nil {
+		err = tables.CopyUserViews(ctx, db, "source")
+	}
+	if err == nil {
+		_, err = db.ExecContext(ctx, "COMMIT; DETACH source")
+	}
+	if err != nil {
 		return fmt.Errorf("copy the history up to revision %d: %w", revision, err)
 	}
 	if err := tables.Install(ctx, db); err != nil {

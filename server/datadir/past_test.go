@@ -3,6 +3,7 @@ package datadir
 import (
 	"context"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -72,4 +73,35 @@ func TestOlderViewsAreReadOnlyWhileTheirServerRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect("*")
+}
+
+func TestThePastHasOwnViewsAndRejectsWrites(t *testing.T) {
+	dir := t.TempDir()
+	now := time.Now()
+	err := running(t, dir, now, now, now).WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error {
+		if err := tables.Install(ctx, db); err != nil {
+			return err
+		}
+		_, err := db.ExecContext(ctx, `CREATE TABLE notes (a); CREATE VIEW noted AS SELECT * FROM notes;
+			CREATE VIEW "My view" AS SELECT count(*) + (SELECT count(*) FROM pods_row) FROM history`)
+		return err
+	})
+	must(t, err)
+	into := filepath.Join(t.TempDir(), "past")
+	must(t, ForkWithHistory(t.Context(), dir, into, 3))
+	served := sqlx.MustConnect("sqlite", databasePath(into))
+	defer func() { _ = served.Close() }()
+	queried, err := OpenAt(t.Context(), dir, 3)
+	must(t, err)
+	defer func() { _ = queried.Close() }()
+	for _, db := range []*sqlx.DB{served, queried} {
+		var changes int
+		if err := db.Get(&changes, `SELECT * FROM "My view"`); err != nil || changes != 2 {
+			t.Errorf("the view counts %d changes, %v; want 2", changes, err)
+		}
+	}
+	_, err = served.Exec(`INSERT INTO proposal (key, verb) VALUES ('/registry/pods/default/p', 'delete')`)
+	if err == nil || !strings.Contains(err.Error(), "read-only view of revision 3") {
+		t.Errorf("a write to the past: %v", err)
+	}
 }

@@ -30,6 +30,11 @@ func (s *Shell) write(ctx context.Context, statement string) (result, error) {
 	if !changesRows.MatchString(statement) {
 		return s.query(ctx, statement)
 	}
+	if _, err := s.file.Conn.ExecContext(ctx, sqlstore.AbortOnReject); err == nil { // not every file has proposals
+		defer func() {
+			_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "DROP TRIGGER IF EXISTS temp.abort_on_reject")
+		}()
+	}
 	var added []int64
 	changed := false
 	err := s.onChange(func(change sqlite.SQLitePreUpdateData) {
@@ -51,6 +56,38 @@ func (s *Shell) write(ctx context.Context, statement string) (result, error) {
 	s.file.proposals = append(s.file.proposals, added...)
 	s.file.unannounced = s.file.unannounced || len(added) > 0
 	return r, nil
+}
+
+// refuseDeletions follows each statement. Once one has failed, it refuses the deletions of the open transaction, which
+// the server cannot see yet.
+func (s *Shell) refuseDeletions(ctx context.Context, failed bool) error {
+	if !failed && !s.file.failed {
+		return nil
+	}
+	s.file.failed = s.inTransaction(ctx)
+	if failed && !s.file.failed { // the error has rolled back any transaction, and freed its IDs
+		s.file.proposals = nil
+	}
+	if !s.file.failed || len(s.file.proposals) == 0 {
+		return nil
+	}
+	list, _ := json.Marshal(s.file.proposals) // cannot fail
+	_, err := s.file.Conn.ExecContext(ctx, `
+		UPDATE main.proposal SET status = 'refused', error = 'not applied, because a statement of its transaction failed'
+		WHERE id IN (SELECT e.value FROM json_each(?) AS e) AND status = 'pending'
+			AND (verb = 'delete' OR command GLOB 'DELETE *')`, string(list))
+	if err != nil {
+		s.rollBack(ctx)
+		return fmt.Errorf("the transaction was rolled back, because its deletions could not be refused: %w", err)
+	}
+	return nil
+}
+
+// rollBack ends the open transaction, if there is one.
+func (s *Shell) rollBack(ctx context.Context) {
+	_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK")
+	s.file.proposals = nil
+	s.file.failed = false
 }
 
 // onChange sets the function that SQLite calls for each changed row of a table, or removes it.

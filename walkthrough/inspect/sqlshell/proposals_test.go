@@ -35,3 +35,42 @@ func TestOnlyTheShellsOwnProposalsAreReported(t *testing.T) {
 		}
 	}
 }
+
+func TestATransactionWithAFailedStatementDeletesNothing(t *testing.T) {
+	const (
+		remove   = "INSERT INTO proposal (key, verb) VALUES ('/a', 'delete')"
+		rejected = "INSERT INTO proposal (key, value) VALUES ('/b', '{}'), ('/c', NULL)"
+	)
+	for script, want := range map[string]string{
+		"BEGIN|" + rejected + "|" + remove + "|COMMIT":                         "/a,refused",
+		"BEGIN|" + remove + "|" + rejected + "|COMMIT":                         "/a,refused",
+		"BEGIN|INSRT|" + remove + "|END":                                       "/a,refused",
+		"SAVEPOINT a|" + remove + "|SAVEPOINT b|INSRT|ROLLBACK TO b|RELEASE a": "/a,refused",
+		rejected + "|" + remove:                                                "/a,pending",
+		remove + "|" + rejected:                                                "/a,pending",
+		"BEGIN|INSRT|COMMIT|BEGIN|" + remove + "|COMMIT":                       "/a,pending",
+	} {
+		store := storetest.Open(t)
+		if err := store.Close(); err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		s, err := sqlshell.Open(store.Path(), &out)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.Format = "csv"
+		s.NoHeader = true
+		for statement := range strings.SplitSeq(script, "|") {
+			err := s.Run(t.Context(), statement)
+			if statement == rejected && (err == nil || !strings.Contains(err.Error(), "both NULL")) {
+				t.Errorf("%s: got error %v, want the trigger's", script, err)
+			}
+		}
+		out.Reset()
+		if err := s.Run(t.Context(), "SELECT key, status FROM proposal"); err != nil || out.String() != want+"\n" {
+			t.Errorf("%s: the proposals are %q, %v; want %q", script, out.String(), err, want)
+		}
+		_ = s.Close()
+	}
+}

@@ -42,6 +42,7 @@ type database struct {
 
 	proposals   []int64 // the IDs that this connection has added, and not yet reported
 	unannounced bool    // some are new, and wait for a COMMIT
+	failed      bool    // a statement of the open transaction has failed
 }
 
 // Open opens the file. Statements wait up to 30 s for the server's own writes.
@@ -77,8 +78,7 @@ func (s *Shell) Run(ctx context.Context, statement string) error {
 	defer s.useUpgraded(ctx, statement)()
 	err := run(ctx, statement)
 	if err != nil && ctx.Err() != nil {
-		_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // fails if there is no transaction
-		s.file.proposals = nil
+		s.rollBack(ctx)
 		return interruptedError{ctx.Err()}
 	}
 	return err
@@ -93,7 +93,10 @@ func (s *Shell) script(ctx context.Context, script string) error {
 	for _, statement := range sqlquery.Split(script) {
 		r, err := s.executeWithGradeViews(ctx, statement)
 		if err != nil {
-			return s.explain(ctx, statement, err)
+			err = s.explain(ctx, statement, err)
+		}
+		if err := errors.Join(err, s.refuseDeletions(ctx, err != nil)); err != nil {
+			return err
 		}
 		if err := s.print(ctx, r, s.Width); err != nil {
 			return err
