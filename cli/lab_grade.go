@@ -88,6 +88,9 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 		}
 	}
 	class, err := o.grade(c, l, gradebook, args[1])
+	if c.Context().Err() != nil {
+		return errors.New("grading was interrupted, and no scores were written; run the command again")
+	}
 	if o.gradescope && errors.Is(err, lab.ErrNoSubmissions) { // the student's mistake, which results.json explains
 		c.PrintErrln(err)
 		class = &lab.Class{}

@@ -77,6 +77,9 @@ func execute(ctx context.Context, args []string, streams Streams) int {
 	if err != nil && notFound != nil {
 		err = UsageError{err}
 	}
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.As(err, new(ExitStatus)) {
+		err = errors.New(strings.ReplaceAll(err.Error(), context.Canceled.Error(), "interrupted"))
+	}
 	return statusOf(err, streams.ErrOut)
 }
 

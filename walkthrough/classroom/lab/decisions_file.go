@@ -106,7 +106,8 @@ func (d *Decisions) read() error {
 		row := decision{
 			row: r.Number, student: r.Cells["student"], criterion: r.Cells["criterion"],
 			points: strings.ToLower(r.Cells["points"]), maximum: r.Cells["maximum"],
-			reason: r.Cells["reason"], question: r.Cells["question"], work: strings.ToLower(r.Cells["work"]),
+			reason:   strings.Join(strings.Fields(r.Cells["reason"]), " "), // reports give it one line
+			question: r.Cells["question"], work: strings.ToLower(r.Cells["work"]),
 		}
 		d.rows = append(d.rows, row)
 		mistakes = append(mistakes, d.mistakeIn(row, row.checkForm()))

@@ -85,3 +85,20 @@ func TestOpenedSubmissionIsInert(t *testing.T) {
 	_, log = runLab(t, 1, "open", file)
 	contains(t, log, "inconsistent")
 }
+
+func TestOpenedSubmissionNamesACrashLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFiles(t, map[string]string{
+		"loop/task.md":  "# Loop",
+		"loop/lab.yaml": "podSimulation: full\ncriteria: [{name: pod, points: 1, expect: {kind: Pod}}]",
+	})
+	student := begin(t, "loop", "ada", t.TempDir())
+	rows := submit(t, student, "kubectl run web --image=busybox:1.37 -- sh -c 'sleep 200; exit 1'",
+		"kubectl wait --for=condition=Ready pod/web", "kuberow clock +230s")
+	check(t, student.Close())
+	write(t, "ada.handin", rows.packed(), nil)
+	check(t, lab.Inspect(t.Context(), "ada.handin", func(_ *play.Desk, description string) error {
+		contains(t, description, "Note: Pod default/web does not count as ready")
+		return nil
+	}))
+}

@@ -130,6 +130,10 @@ func (t *task) run(ctx context.Context, v *verdict) error {
 	if err := submission.CheckStudent(begin.Student); err != nil || t.LoadOnly {
 		v.Description = fmt.Sprintf("%s, submitted by %s.\nThe student's changes follow revision %d.",
 			plain(begin.Lab, 64), plain(begin.Student, 64), begin.Revision)
+		notes, _ := crashloop.Notes(ctx, db) // a damaged pod must not keep the teacher from opening the cluster
+		for _, note := range notes {
+			v.Description += "\nNote: " + plain(note, 0) + "."
+		}
 		return err
 	}
 	v.Handin.Student = begin.Student

@@ -26,6 +26,18 @@ const (
 // ClearReadiness edits a grader's copy of a submission, so that no pod in a crash loop counts as ready.
 // The notes tell the student which pods these are.
 func ClearReadiness(ctx context.Context, db *sqlx.DB) (notes []string, err error) {
+	return visit(ctx, db, markUnready)
+}
+
+// Notes returns the notes of [ClearReadiness], and edits nothing.
+func Notes(ctx context.Context, db *sqlx.DB) ([]string, error) {
+	return visit(ctx, db, func(context.Context, *sqlx.DB, row[corev1.Pod], []corev1.ContainerStatus) error { return nil })
+}
+
+// visit calls do for each pod in a crash loop, and describes these pods.
+func visit(
+	ctx context.Context, db *sqlx.DB, do func(context.Context, *sqlx.DB, row[corev1.Pod], []corev1.ContainerStatus) error,
+) (notes []string, err error) {
 	var submitted int64
 	if err := db.GetContext(ctx, &submitted, `SELECT coalesce(max(at), 0) FROM request`); err != nil {
 		return nil, fmt.Errorf("read the time of the submission: %w", err)
@@ -43,7 +55,7 @@ func ClearReadiness(ctx context.Context, db *sqlx.DB) (notes []string, err error
 		if crashing == nil {
 			continue
 		}
-		if err := markUnready(ctx, db, pod, crashing); err != nil {
+		if err := do(ctx, db, pod, crashing); err != nil {
 			return nil, err
 		}
 		notes = append(notes, describe(&pod.object, crashing[0]))
