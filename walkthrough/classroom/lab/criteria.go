@@ -117,6 +117,9 @@ func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Re
 	session := criteria.NewSession(a.criteria)
 	for _, c := range a.automaticCriteria() {
 		if reason, isBlocked := session.Blocked(c); isBlocked {
+			if err := session.NameClosest(ctx, db, c, a.names.Replace); err != nil {
+				return nil, nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
+			}
 			results = append(results, a.resultOf(c, reason))
 			continue
 		}

@@ -39,6 +39,20 @@ criteria:
 	})
 }
 
+func TestMissingObjectDoesNotHideAnother(t *testing.T) {
+	l := labOf(t, "", `
+manifests: true
+criteria:
+  - {name: login, points: 1, as: LOGIN, expect: {kind: Secret}}
+  - {name: link, points: 1, as: CONFIG, expect: {kind: ConfigMap, data: {login: LOGIN}}}
+  - {name: size, points: 1, expect: {kind: ConfigMap, metadata: {name: CONFIG}, data: {size: 3}}}
+`, "")
+	expectFeedback(t, l, map[string]gradeCase{"no Secret": {
+		tree{"a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {login: LOGIN, size: '3'}}"},
+		"--+", "This needs the Secret that an earlier criterion did not find.",
+	}})
+}
+
 func TestCriteriaOfTheManual(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/writing-labs.md")
 	must(t, err)

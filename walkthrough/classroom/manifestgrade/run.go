@@ -40,8 +40,11 @@ func (t *planTrial) judgeCriteria(ctx context.Context, l *Lab, d *play.Desk, hid
 func (t *planTrial) observe(
 	ctx context.Context, l *Lab, d *play.Desk, c criteria.Criterion,
 ) (parts []criteria.Observation, err error) {
+	names := l.Names.Choose("", d.Databases()...)
+	replace := func(text string) string { return names.ReplaceContext(ctx, text) }
 	if reason, isBlocked := t.session.Blocked(c); isBlocked {
-		return []criteria.Observation{reason}, nil
+		err := t.session.NameClosest(ctx, d.Database(), c, replace)
+		return []criteria.Observation{reason}, cmp.Or(names.Err(), err)
 	}
 	first := len(t.steps)
 	for _, line := range c.Run {
@@ -63,10 +66,7 @@ func (t *planTrial) observe(
 	if c.Expect == nil {
 		return parts, nil
 	}
-	names := l.Names.Choose("", d.Databases()...)
-	outcomes, err := t.session.Judge(ctx, d.Database(), c, func(text string) string {
-		return names.ReplaceContext(ctx, text)
-	})
+	outcomes, err := t.session.Judge(ctx, d.Database(), c, replace)
 	if err := cmp.Or(names.Err(), err); err != nil {
 		return nil, err
 	}

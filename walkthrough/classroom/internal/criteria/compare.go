@@ -67,7 +67,7 @@ func (c comparer) compare(want *node, s shape, got any, at fielddiff.Path) compa
 	case want.form == sequence && isList && isOrdered(at):
 		ok = c.equalInOrder(want.items, s.item(), items)
 	case want.form == sequence && len(items) > 0:
-		return c.compareItems(want.items, s.item(), items, at)
+		return c.compareItems(want.items, s, items, at)
 	case want.form == mapping && len(want.fields) == 0: // an empty object, such as emptyDir, can mean something
 		ok = isMap && len(fields) == 0 || got == nil && s.is == mapType
 	case want.form == mapping && (isMap || got == nil):
@@ -124,13 +124,14 @@ func (c comparer) equalInOrder(wanted []*node, s shape, items []any) bool {
 
 // compareItems gives each wanted item a stored one of its own. One that has no match is compared with the closest of
 // those that are left over.
-func (c comparer) compareItems(wanted []*node, s shape, items []any, at fielddiff.Path) (all comparison) {
+func (c comparer) compareItems(wanted []*node, list shape, items []any, at fielddiff.Path) (all comparison) {
+	s := list.item()
 	table := make([][]comparison, len(wanted))
 	paths := itemPaths(at, items)
 	for w, want := range wanted {
 		for i, item := range items {
 			compared := c.compare(want, s, item, paths[i])
-			compared.distance = nameDistance(want.at("name").literal(), nameOf(item))
+			compared.distance = itemDistance(want, item, list.key)
 			table[w] = append(table[w], compared)
 		}
 	}
@@ -192,10 +193,27 @@ func pairItems(table [][]comparison, mayPair func(w, i int) bool) (partners []in
 	return partners
 }
 
-// mayBeMeant reports whether the differences of an item are worth listing. Those of another variable are not.
+// itemDistance ranks the item that has the wanted key first. Without a key in the schema, that is its name or type.
+func itemDistance(want *node, item any, key string) int {
+	if key == "" && want.at("name") == nil {
+		key = "type"
+	}
+	fields, _ := item.(map[string]any)
+	switch wanted := want.at(key).literal(); {
+	case wanted == "":
+	case wanted == fmt.Sprint(fields[key]):
+		return sameObject
+	case key == "type" && fields[key] != nil:
+		return otherType
+	}
+	return nameDistance(want.at("name").literal(), nameOf(item))
+}
+
+// mayBeMeant reports whether the differences of an item are worth listing. Those of another variable or condition
+// are not.
 func mayBeMeant(item any, c comparison) bool {
 	_, isMap := item.(map[string]any)
-	return isMap && (c.distance <= similarName || c.matches > 0)
+	return isMap && c.distance != otherType && (c.distance <= similarName || c.matches > 0)
 }
 
 func nameOf(item any) string {
@@ -204,14 +222,23 @@ func nameOf(item any) string {
 	return name
 }
 
-// itemPaths identifies each item by its name if that is unique, and otherwise by its index.
+// labelOf returns an item's name. In a status, an item such as a condition may have a type instead.
+func labelOf(item any, at fielddiff.Path) string {
+	fields, _ := item.(map[string]any)
+	if itemType, hasType := fields["type"].(string); hasType && len(at) > 0 && at[0].Name == "status" {
+		return cmp.Or(nameOf(item), itemType)
+	}
+	return nameOf(item)
+}
+
+// itemPaths identifies each item by its label if that is unique, and otherwise by its index.
 func itemPaths(at fielddiff.Path, items []any) (paths []fielddiff.Path) {
 	uses := map[string]int{}
 	for _, item := range items {
-		uses[nameOf(item)]++
+		uses[labelOf(item, at)]++
 	}
 	for i, item := range items {
-		name := nameOf(item)
+		name := labelOf(item, at)
 		if uses[name] > 1 {
 			name = ""
 		}

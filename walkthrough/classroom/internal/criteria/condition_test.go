@@ -110,6 +110,38 @@ func TestFeedbackShowsWhatWasFound(t *testing.T) {
 	}
 }
 
+func TestFeedbackComparesTheItemWithTheKey(t *testing.T) {
+	c := clusterOf(t,
+		`{kind: Pod, metadata: {name: a}, status: {conditions: [
+			{type: PodReadyToStartContainers, status: "True"}, {type: Ready, status: "False"}]}}`,
+		`{kind: Service, metadata: {name: a}, spec: {ports: [{port: 80, targetPort: 1}, {port: 81, targetPort: 2}]}}`,
+		`{kind: CustomResourceDefinition, apiVersion: apiextensions.k8s.io/v1, metadata: {name: loaves.example.com},
+			spec: {group: example.com, scope: Cluster, names: {kind: Loaf}, versions: [{storage: true, schema: {
+				openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true, properties: {
+					slices: {type: array, x-kubernetes-list-map-keys: [id]}}}}}]}}`,
+		`{kind: Loaf, apiVersion: example.com/v1, metadata: {name: a}, slices: [{id: a, size: 1}, {id: b, size: 2}],
+			free: [{type: a, size: 1}, {type: b, size: 2}]}`)
+	for expect, want := range map[string]string{
+		`{kind: Pod, status: {conditions: [{type: Ready, status: "True"}]}}`: "conditions[Ready].status is False, expected",
+		`{kind: Pod, status: {conditions: [{type: Other, status: "True"}]}}`: "Containers, Ready], which lacks",
+
+		"{kind: Service, spec: {ports: [{port: 81, targetPort: 1}]}}": "spec.ports[1].targetPort is 2, expected 1",
+		"{kind: Loaf, slices: [{id: b, size: 1}]}":                    "slices[1].size is 2, expected 1",
+		"{kind: Loaf, free: [{type: b, size: 1}]}":                    "free[1].size is 2, expected 1",
+	} {
+		if ok, seen := c.judge(t, conditionOf(t, expect)); ok || !strings.Contains(seen, want) {
+			t.Errorf("%s:\n got %t, %s\nwant %s", expect, ok, seen, want)
+		}
+	}
+}
+
+func TestPassedNoneReadsAsASuccess(t *testing.T) {
+	ok, seen := clusterOf(t).judge(t, conditionOf(t, "{none: {kind: Pod}}"))
+	if !ok || seen != "As required, no Pod matches." {
+		t.Errorf("got %t, %s", ok, seen)
+	}
+}
+
 func TestFieldsKeepTheNamesOfOperators(t *testing.T) {
 	c := clusterOf(t,
 		`{kind: ConfigMap, metadata: {name: a}, data: {anyOf: a, every: b, none: c, count: "2", of: d}}`,

@@ -39,6 +39,7 @@ const (
 	sameName
 	similarName
 	otherName
+	otherType // of an item
 )
 
 func (j judge) condition(c *Condition) ([]Outcome, error) {

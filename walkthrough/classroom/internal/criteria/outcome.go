@@ -68,7 +68,7 @@ func (s search) every() (outcomes []Outcome) {
 func (s search) none() []Outcome {
 	matching := s.filter(candidate.ok)
 	if len(matching) == 0 {
-		return []Outcome{{Passed: true, Summary: "No " + s.kinds() + " matches.", Doubt: s.doubt}}
+		return []Outcome{{Passed: true, Summary: "As required, no " + s.kinds() + " matches.", Doubt: s.doubt}}
 	}
 	return listed(matching, func(c candidate) Outcome {
 		// As a difference, the reason gets the object's place in the manifests.

@@ -111,6 +111,6 @@ func (c comparer) compareCount(count, of *node, s shape, items []any, at fielddi
 		return comparison{matches: 1}
 	}
 	const format = "%s is %s, in which the number of items%s is %d, expected %s"
-	text := fmt.Sprintf(format, at, summarize(items, s), like, counted, describe(count, countShape))
+	text := fmt.Sprintf(format, at, summarize(items, s, at), like, counted, describe(count, countShape))
 	return differs(Difference{at, items, len(items) > 0, text})
 }

@@ -19,8 +19,8 @@ type Session struct {
 // NewSession takes all criteria that will be judged, because later ones decide which object a criterion names.
 func NewSession(all []Criterion) *Session { return &Session{criteria: all, named: named{}} }
 
-// Blocked reports whether a criterion uses the word of an earlier one that found no object. It then fails, and must be
-// neither run nor judged.
+// Blocked reports whether a criterion uses the word of an earlier one that found no object. It then fails, and gets
+// [Session.NameClosest] instead of being run and judged.
 func (s *Session) Blocked(c Criterion) (Observation, bool) {
 	for _, word := range c.uses {
 		if s.named[word] == nil {
@@ -31,6 +31,14 @@ func (s *Session) Blocked(c Criterion) (Observation, bool) {
 		}
 	}
 	return Observation{}, false
+}
+
+// NameClosest gives the word of a blocked criterion its object, so that a missing object fails only its own users.
+func (s *Session) NameClosest(ctx context.Context, db *sqlx.DB, c Criterion, replace func(string) string) (err error) {
+	if c.As != "" {
+		_, err = s.Judge(ctx, db, c, replace)
+	}
+	return err
 }
 
 // Replace puts the objects that criteria have named into a word of a command.

@@ -42,6 +42,8 @@ type shape struct {
 	goType reflect.Type                     // of a built-in field
 	schema *apiextensionsv1.JSONSchemaProps // of a custom one
 
+	// key is the field that identifies the items of a list, if the schema has one.
+	key string
 	// omitsZero means that the API does not tell the zero value from a missing one, as with readOnly: false.
 	omitsZero bool
 	// isResource means that it is the root of a custom resource, whose metadata no CRD describes.
@@ -86,6 +88,8 @@ func schemaShape(schema *apiextensionsv1.JSONSchemaProps) shape {
 		return shape{is: intOrStringType, schema: schema}
 	case schema.Type == "object" && schema.AdditionalProperties != nil:
 		return shape{is: mapType, schema: schema}
+	case schema.Type == "array" && len(schema.XListMapKeys) > 0:
+		return shape{is: listType, schema: schema, key: schema.XListMapKeys[0]}
 	}
 	return shape{is: schemaTypes[schema.Type], schema: schema}
 }
@@ -131,6 +135,7 @@ func structFields(t reflect.Type) map[string]shape {
 	for f := range t.Fields() {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		field := goShape(f.Type)
+		field.key = f.Tag.Get("patchMergeKey")
 		field.omitsZero = f.Type.Kind() != reflect.Pointer
 		if name == "" && f.Anonymous {
 			maps.Copy(fields, field.fields())

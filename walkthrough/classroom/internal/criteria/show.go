@@ -50,12 +50,12 @@ func showString(text string, s shape) string {
 }
 
 // summarize shows a list, or only the names of its items if all have one.
-func summarize(items []any, item shape) string {
+func summarize(items []any, item shape, at fielddiff.Path) string {
 	var parts []string
-	hasNames := !slices.ContainsFunc(items, func(value any) bool { return nameOf(value) == "" })
+	hasNames := !slices.ContainsFunc(items, func(value any) bool { return labelOf(value, at) == "" })
 	for _, value := range items {
 		if hasNames {
-			value = nameOf(value)
+			value = labelOf(value, at)
 		}
 		parts = append(parts, show(value, item))
 	}
@@ -70,7 +70,7 @@ func lacks(want *node, s shape, items []any, at fielddiff.Path) string {
 		gotEnd, wantEnd := withoutCommonStart(items[i], want.decoded())
 		return fmt.Sprintf("%s has %s, but lacks %s", at, show(gotEnd, s), show(wantEnd, s))
 	}
-	return fmt.Sprintf("%s is %s, which lacks %s", at, summarize(items, s), expected)
+	return fmt.Sprintf("%s is %s, which lacks %s", at, summarize(items, s, at), expected)
 }
 
 func isCut(shown string) bool { return strings.HasSuffix(shown, "…") }
