@@ -220,6 +220,7 @@ func (c *container) commandExited(e kernel.Exit) {
 	case e.Code != 0 && !interactive && !c.signaled && c.pod.skippedInit:
 		c.fallBack("the work of its init containers")
 	default:
+		c.reportOwnFailure(e)
 		c.Message = e.Message
 		c.pinned = false
 		c.exit(c.now(), e.Code, e.Reason)

@@ -50,6 +50,7 @@ type container struct {
 	usage     usageHistory
 
 	namedPorts []uint16 // only for a described image; see namedPorts
+	usedVolume bool     // see watchUse
 }
 
 // plannedExit is an exit that does not depend on the container's command.

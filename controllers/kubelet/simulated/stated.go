@@ -7,8 +7,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"kuberow/controllers/kubelet/simulated/internal/images"
 	"kuberow/internal/model/imagemodel"
 )
+
+// DescriptionOf returns the description that the simulator applies to an image, or nil.
+func DescriptionOf(reference string, all imagemodel.Descriptions) *imagemodel.Description {
+	return images.Described(reference, all).Description
+}
 
 // isDescribedTask reports whether the container starts a described image that is no server, and is expected to exit.
 func (c *container) isDescribedTask() bool {

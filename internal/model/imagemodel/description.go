@@ -34,13 +34,17 @@ type Response struct {
 type Descriptions []Description
 
 // Find returns the first description that matches an image, or nil. The registry is ignored, as in the catalog.
-func (all Descriptions) Find(reference string) *Description {
+// If the simulator has a model of the image, only a description that states part of its name replaces that.
+func (all Descriptions) Find(reference string, hasModel bool) *Description {
 	repository, tag := Split(reference)
 	if tag == "" {
 		tag = "latest"
 	}
 	for i, d := range all {
 		wantRepository, wantTag := Split(d.Name)
+		if hasModel && strings.Trim(wantRepository, "*/._-") == "" {
+			continue
+		}
 		if matches(wantRepository, repository) && (wantTag == "" || matches(wantTag, tag)) {
 			return &all[i]
 		}
@@ -94,8 +98,8 @@ func (all Descriptions) Validate() error {
 		if !validName.MatchString(d.Name) {
 			return fmt.Errorf("entry %d: invalid name %q; use one such as team/shop:2 or \"*/shop\"", i+1, d.Name)
 		}
-		if earlier := all[:i].Find(d.Name); earlier != nil && hidesAllTags(earlier.Name, d.Name) {
-			return fmt.Errorf("%s is never used, because %s comes first and matches too", d.Name, earlier.Name)
+		if earlier := all[:i].Find(d.Name, false); earlier != nil && hidesAllTags(earlier.Name, d.Name) {
+			return fmt.Errorf("%s must come before %s, which matches it too", d.Name, earlier.Name)
 		}
 		if err := d.validate(); err != nil {
 			return fmt.Errorf("%s: %w", d.Name, err)

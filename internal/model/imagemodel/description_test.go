@@ -22,11 +22,27 @@ func TestDescriptionsMatchImages(t *testing.T) {
 		"ada/cartography:registry.one": "",
 	} {
 		got := ""
-		if d := all.Find(image); d != nil {
+		if d := all.Find(image, false); d != nil {
 			got = d.Name
 		}
 		if got != want {
 			t.Errorf("%s: got %q, want %q", image, got, want)
+		}
+	}
+}
+
+func TestOnlyANameReplacesAModel(t *testing.T) {
+	const image = "nginxinc/nginx-unprivileged"
+	for pattern, want := range map[string]bool{
+		"*": false, "*/*": false, "*:*": false, "*:latest": false, "ghcr.io/*": false, "*-*": false,
+		image: true, image + ":*": true, "nginxinc/*": true, "*nginx*": true,
+	} {
+		all := Descriptions{{Name: pattern}}
+		if all.Find(image, false) == nil {
+			t.Errorf("%s does not match an image without a model", pattern)
+		}
+		if got := all.Find(image, true) != nil; got != want {
+			t.Errorf("%s replaces the model: got %t, want %t", pattern, got, want)
 		}
 	}
 }
@@ -45,7 +61,7 @@ func TestInvalidDescriptions(t *testing.T) {
 	for name, test := range map[string]struct{ entries, want string }{
 		"no name":       {`{"ports": [80]}`, `entry 1: invalid name ""`},
 		"bracket":       {`{"name": "app["}`, "invalid name"},
-		"hidden":        {`{"name": "*/app"}, {"name": "a/app:2"}`, "a/app:2 is never used"},
+		"hidden":        {`{"name": "*/app"}, {"name": "a/app:2"}`, "a/app:2 must come before */app"},
 		"port range":    {`{"name": "app", "ports": [65536]}`, "app: the port 65536"},
 		"port twice":    {`{"name": "app", "ports": [80, 80]}`, "listed twice"},
 		"exit code":     {`{"name": "app", "exitCode": 256}`, "app: the exitCode 256"},

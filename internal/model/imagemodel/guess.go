@@ -39,6 +39,8 @@ const (
 	DescribedProgram
 	// ReadLog is a container whose log a client has read.
 	ReadLog
+	// FailedAlone is a run of a container that failed without any input from other containers. What is its ID.
+	FailedAlone
 )
 
 // A Guess is a result that the real container might not have had. What a Description states is

@@ -57,10 +57,11 @@ type planTrial struct {
 	unparsed []manifests.Unparsed
 	failures map[string]failure // by criterion of lab.yaml
 
-	hasPods bool
-	ahead   string   // the database of the run that looked ahead, if there was one
-	crashes []crash  // that it found
-	lost    []string // the criteria that fail because of those
+	hasPods     bool
+	ahead       string             // the database of the run that looked ahead, if there was one
+	failedAhead []imagemodel.Guess // the reports of FailedAlone in that run
+	crashes     []crash            // that it found
+	lost        []string           // the criteria that fail because of those
 
 	diagnosed bool
 	causes    []diagnose.Finding

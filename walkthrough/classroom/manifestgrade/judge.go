@@ -67,7 +67,7 @@ func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r R
 	best.reportCrashes()
 	r.Results = best.results
 	r.Findings = summarize(slices.Concat(set.Findings, best.findings))
-	r.OtherPorts = best.plan.Contradicted(l.Images)
+	r.OtherPorts = best.plan.Contradicted(l.descriptionOf)
 	if t.Answer != nil {
 		r.Steps = best.steps
 	}

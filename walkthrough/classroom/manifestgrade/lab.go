@@ -7,6 +7,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/controllers/kubelet/simulated"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/model/imagemodel"
 	"kuberow/walkthrough/classroom/internal/criteria"
@@ -29,6 +30,10 @@ type Lab struct {
 	RunQuery func(context.Context, *sqlx.DB) ([]Result, error)
 	// WithFiles calls do while the lab's starter files are in the desk's directory.
 	WithFiles func(d *play.Desk, do func() error) error
+}
+
+func (l *Lab) descriptionOf(image string) *imagemodel.Description {
+	return simulated.DescriptionOf(image, l.Images)
 }
 
 func (l *Lab) hidesCommands() bool {

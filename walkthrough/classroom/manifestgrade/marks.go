@@ -102,10 +102,18 @@ func (r *review) markStepsAndPods(ctx context.Context) error {
 	if !slices.ContainsFunc(r.results, r.mayRestOnPrograms) {
 		return ctx.Err()
 	}
-	if err := r.markStuckContainers(ctx); err != nil {
+	var stuck []imagemodel.Guess
+	if err := r.db.SelectContext(ctx, &stuck, stuckSQL); err != nil {
 		return err
 	}
-	return r.markMissingFiles(ctx)
+	for _, c := range r.crashes {
+		stuck = append(stuck, imagemodel.Guess{
+			Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name, What: c.run.ContainerID,
+		})
+	}
+	broken := r.brokenAmong(stuck)
+	r.markStuckContainers(stuck, broken)
+	return r.markMissingFiles(ctx, broken)
 }
 
 // mayRestOnPrograms reports whether a result is a failure without a mark, which another program could avoid.
@@ -159,10 +167,16 @@ func containerOf(g imagemodel.Guess) string {
 	return fmt.Sprintf("%s in Pod %s/%s", g.Image, g.Namespace, g.Pod)
 }
 
+func isSamePod(a, b imagemodel.Guess) bool { return a.Namespace == b.Namespace && a.Pod == b.Pod }
+
+func isSameContainer(a, b imagemodel.Guess) bool {
+	return isSamePod(a, b) && a.Container == b.Container
+}
+
 // guessOf returns a guess of some kinds about the same container as another.
 func (r *review) guessOf(container imagemodel.Guess, kinds ...imagemodel.GuessKind) (imagemodel.Guess, bool) {
 	for _, g := range r.guesses.withHidden().where(kinds...) {
-		if g.Namespace == container.Namespace && g.Pod == container.Pod && g.Container == container.Container {
+		if isSameContainer(g, container) {
 			return g, true
 		}
 	}
@@ -185,9 +199,10 @@ func (r *review) markLogReaders(log imagemodel.Guess, step int) {
 	}
 }
 
-// stuckSQL finds the containers that have started, and are neither ready nor done.
+// stuckSQL finds the containers that have started, and are neither ready nor done. what is the ID of the last run.
 const stuckSQL = `
-	SELECT pod.namespace, pod.name AS pod, s.value ->> 'name' AS container
+	SELECT pod.namespace, pod.name AS pod, s.value ->> 'name' AS container,
+		coalesce(s.value ->> 'containerID', '') AS what
 	FROM all_objects AS pod, json_each(pod.json, '$.status') AS list,
 		json_each(iif(list.key LIKE '%containerStatuses', list.value, '[]')) AS s
 	WHERE pod.resource = 'pods' AND NOT s.value ->> 'ready' AND s.value ->> '$.state.terminated.exitCode' IS NOT 0
@@ -196,16 +211,9 @@ const stuckSQL = `
 
 // markStuckContainers marks the failures if a container that the simulator ran does not work, and got less than its
 // real counterpart would have. A described server gets no excuse, because the lab states how it responds.
-func (r *review) markStuckContainers(ctx context.Context) error {
-	var stuck []imagemodel.Guess
-	if err := r.db.SelectContext(ctx, &stuck, stuckSQL); err != nil {
-		return err
-	}
-	for _, c := range r.crashes {
-		stuck = append(stuck, imagemodel.Guess{Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name})
-	}
+func (r *review) markStuckContainers(stuck, broken []imagemodel.Guess) {
 	for _, c := range stuck {
-		if r.didNotRun(c) {
+		if slices.Contains(broken, c) || r.didNotRun(c) {
 			continue
 		}
 		question := fmt.Sprintf("; decide whether container %s of Pod %s/%s works", c.Container, c.Namespace, c.Pod)
@@ -218,7 +226,20 @@ func (r *review) markStuckContainers(ctx context.Context) error {
 			}
 		}
 	}
-	return nil
+}
+
+// brokenAmong returns the stuck containers whose last run failed without input from others. One whose own download or
+// hook was guessed may lack files outside its volumes.
+func (r *review) brokenAmong(stuck []imagemodel.Guess) (broken []imagemodel.Guess) {
+	failures := append(r.guesses.where(imagemodel.FailedAlone), r.failedAhead...)
+	for _, c := range stuck {
+		isLastRun := func(g imagemodel.Guess) bool { return isSameContainer(g, c) && g.What == c.What }
+		_, lacksFiles := r.guessOf(c, imagemodel.GuessedFiles)
+		if !lacksFiles && slices.ContainsFunc(failures, isLastRun) {
+			broken = append(broken, c)
+		}
+	}
+	return broken
 }
 
 func missingFiles(g imagemodel.Guess) string {
@@ -226,8 +247,8 @@ func missingFiles(g imagemodel.Guess) string {
 }
 
 // markMissingFiles marks the failures of the steps that entered a pod, if a program did not write its files.
-// A step that failed is left out if the cluster has a known fault.
-func (r *review) markMissingFiles(ctx context.Context) error {
+// A step that failed is left out if the cluster has a known fault, such as a broken container in that program's pod.
+func (r *review) markMissingFiles(ctx context.Context, broken []imagemodel.Guess) error {
 	guesses := r.guesses.where(imagemodel.GuessedFiles)
 	if guesses == nil {
 		return nil
@@ -236,7 +257,10 @@ func (r *review) markMissingFiles(ctx context.Context) error {
 		return err
 	}
 	isKnown := func(f diagnose.Finding) bool { return f.Certain && !isOfProgram(f) }
-	hasFault := slices.ContainsFunc(r.causes, isKnown)
+	isInBrokenPod := func(g imagemodel.Guess) bool {
+		return slices.ContainsFunc(broken, func(b imagemodel.Guess) bool { return isSamePod(b, g) })
+	}
+	hasFault := slices.ContainsFunc(r.causes, isKnown) || slices.ContainsFunc(guesses, isInBrokenPod)
 	for i, s := range r.steps {
 		if r.entersPod(i) && (s.Status == 0 || !hasFault) {
 			r.markReaders(missingFiles(guesses[0])+"; decide what they hold", isFailed, i)

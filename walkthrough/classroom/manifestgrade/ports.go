@@ -63,7 +63,7 @@ func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Findi
 		var facts []string
 		isContradicted := false
 		for _, u := range uses {
-			switch d := r.lab.Images.Find(u.Image); {
+			switch d := r.lab.descriptionOf(u.Image); {
 			case d == nil:
 			case slices.Contains(d.Ports, u.Port):
 				isContradicted = isContradicted || isTarget || slices.Contains(waiting, u.Image)
@@ -79,7 +79,7 @@ func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Findi
 	}
 	for c := range unexplained { // summarize sorts the findings
 		message := fmt.Sprintf("A connection to port %d was refused, because this image %s.",
-			c.Port, r.lab.Images.Find(c.Image).Listens())
+			c.Port, r.lab.descriptionOf(c.Image).Listens())
 		r.findings = append(r.findings, manifests.NewFinding(manifests.Failing, c.Image, message))
 	}
 	return kept, nil
@@ -97,7 +97,8 @@ func (r *review) reportWaitingCommands(ctx context.Context) (images []string, er
 	started := r.guesses.where(imagemodel.GuessedProgram)
 	images = slices.DeleteFunc(images, func(image string) bool {
 		hasImage := func(g imagemodel.Guess) bool { return g.Image == image }
-		return r.lab.Images.Find(image) == nil || slices.ContainsFunc(started, hasImage)
+		_, hasOwnServer := imagemodel.Find(image, true) // which the command may have started
+		return hasOwnServer || r.lab.descriptionOf(image) == nil || slices.ContainsFunc(started, hasImage)
 	})
 	for _, image := range images {
 		const message = "The container's command has not started the server. It may still be waiting for something."
@@ -134,7 +135,7 @@ func (r *review) reportUnreadyTargets(ctx context.Context) error {
 			return err
 		}
 		for _, image := range images {
-			if d := r.lab.Images.Find(image); image != "" && d != nil && !slices.Contains(d.Ports, target.Port) {
+			if d := r.lab.descriptionOf(image); image != "" && d != nil && !slices.Contains(d.Ports, target.Port) {
 				facts = append(facts, image+" "+d.Listens())
 			}
 		}

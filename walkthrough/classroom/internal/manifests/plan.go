@@ -115,10 +115,10 @@ func (p Plan) Difference(other Plan) string {
 }
 
 // Contradicted names the descriptions of images whose containers declare ports, but none of the described ones.
-func (p Plan) Contradicted(images imagemodel.Descriptions) (names []string) {
+func (p Plan) Contradicted(descriptionOf func(image string) *imagemodel.Description) (names []string) {
 	for _, definitions := range p {
 		for _, container := range definitions[0].containers("containers") {
-			d := images.Find(field[string](container, "image"))
+			d := descriptionOf(field[string](container, "image"))
 			ports := items(container, "ports")
 			isDescribed := func(port map[string]any) bool {
 				return slices.Contains(d.Ports, int(field[int64](port, "containerPort")))

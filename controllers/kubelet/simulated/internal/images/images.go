@@ -80,7 +80,7 @@ func Lookup(reference string) Image {
 // Described is Lookup for an image whose server a lab may describe. The rest of the image stays the same.
 func Described(reference string, descriptions imagemodel.Descriptions) Image {
 	image := Lookup(reference)
-	image.Description = descriptions.Find(reference)
+	image.Description = descriptions.Find(reference, image.Known)
 	return image
 }
 

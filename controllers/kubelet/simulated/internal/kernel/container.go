@@ -48,7 +48,9 @@ type ContainerConfig struct {
 // Container is a set of processes that share files and limits.
 type Container struct {
 	ContainerConfig
-	Started time.Time
+	// UsedNetwork is set once a process has used Network.
+	UsedNetwork bool
+	Started     time.Time
 
 	kernel    *Kernel
 	pids      *pidSpace

@@ -104,7 +104,10 @@ func (n *Network) AddHost(pod Pod) *Host {
 }
 
 // HostOf returns the host of a process.
-func HostOf(p *kernel.Process) *Host { return p.Container.Network.(*Host) }
+func HostOf(p *kernel.Process) *Host {
+	p.Container.UsedNetwork = true
+	return p.Container.Network.(*Host)
+}
 
 // Hints returns Config.Hints.
 func (h *Host) Hints() bool { return h.network.config.Hints }
