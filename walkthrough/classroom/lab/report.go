@@ -138,10 +138,11 @@ func (c *Class) summary(out io.Writer, graded []Handin) {
 		median := (points[(len(points)-1)/2] + points[len(points)/2]) / 2
 		fmt.Fprintf(out, " %d scored the full %s; the median is %s.", whole, plural(total, "point"), formatPoints(median))
 	}
-	most, stuck := 0, 0
+	var most, stuck int
 	for i := range graded[0].Results {
 		if n := len(failures(graded, i)); n > most {
-			most, stuck = n, i+1
+			most = n
+			stuck = i + 1
 		}
 	}
 	if most > 0 {
@@ -167,7 +168,8 @@ var alike = lazyregexp.New(` at revision \d+|-[a-z0-9]{5,10}-[a-z0-9]{5}\b`)
 const bar = 14
 
 func printCriteria(out io.Writer, graded []Handin) {
-	width, digits := len("criterion"), max(2, len(fmt.Sprint(len(graded))))
+	width := len("criterion")
+	digits := max(2, len(fmt.Sprint(len(graded))))
 	for _, r := range graded[0].Results {
 		width = max(width, len([]rune(plain(r.Criterion, 48))))
 	}

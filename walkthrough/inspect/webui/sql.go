@@ -128,7 +128,8 @@ func (r *result) scan(rows *sql.Rows) error {
 			r.More = true
 			return nil
 		}
-		values, to := make([]cell, len(r.Columns)), make([]any, len(r.Columns))
+		values := make([]cell, len(r.Columns))
+		to := make([]any, len(r.Columns))
 		for i := range values {
 			to[i] = &values[i]
 		}
