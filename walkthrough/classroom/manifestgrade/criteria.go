@@ -86,8 +86,6 @@ func (r *review) command(step int) cmdline.Command {
 	return c
 }
 
-func (r *review) verb(step int) string { return r.command(step).Verb }
-
 // entersPod reports whether a step's result can depend on the programs and files in pods.
 func (r *review) entersPod(step int) bool {
 	c := r.command(step)

@@ -35,7 +35,6 @@ func decodeText(raw []byte) []byte {
 func withoutNULs(text []byte) []byte { return bytes.ReplaceAll(text, []byte{0}, nil) }
 
 var (
-	separator  = lazyregexp.New(`(?m)^---(\s|$)`)
 	restOfLine = lazyregexp.New(`^[ \t\r]*\n?`)
 	// separatorWithCR is one that kubectl misses or rejects, because a CR alone ends a line next to it.
 	separatorWithCR = lazyregexp.New(`(?m)\r---\s|^---\r[^\r\n]`)
