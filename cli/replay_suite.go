@@ -42,7 +42,7 @@ type suiteEntry struct {
 }
 
 func (s *replaySuite) addFlags(c *cobra.Command) {
-	c.Flags().StringVar(&s.junit, "junit", "", "Write the results to this file as JUnit XML")
+	addJUnitFlag(c.Flags(), &s.junit)
 	c.Flags().IntVar(&s.parallel, "parallel", 1, "Number of recordings to replay concurrently")
 }
 

@@ -89,7 +89,7 @@ The exit status is 1 if there is a finding, and 2 if the test cannot run or inje
 	f.StringVar(&o.OldestVersion, "oldest-version", "", oldest.FlagHelp)
 	f.StringVar(&o.Golden, "golden", "", "Compare the end state of the clean runs with this file")
 	f.BoolVar(&o.Update, "update", false, "Rewrite the --golden file")
-	f.StringVar(&o.JUnit, "junit", "", "Write the results to this file as JUnit XML")
+	addJUnitFlag(f, &o.JUnit)
 	f.StringVar(&o.Keep, "keep", os.Getenv(envtest.Keep),
 		"Directory for the database and logs of a clean run and of each run that went wrong (default: $"+envtest.Keep+
 			", or a temporary directory without the clean run)")
