@@ -85,7 +85,12 @@ func (s scripts) namedFiles(dir, text string) (paths []string) {
 	for _, m := range quotedText().FindAllStringSubmatch(text, -1) {
 		words = append(words, m[1]+m[2])
 	}
+	searched := map[string]bool{} // a long here-document repeats its first words
 	for _, m := range firstWord().FindAllStringSubmatch(text, -1) {
+		if searched[m[1]] {
+			continue
+		}
+		searched[m[1]] = true
 		paths = append(paths, s.program(m[1]))
 		if name, found := taskFiles[m[1]]; found {
 			words = append(words, name)
@@ -93,7 +98,9 @@ func (s scripts) namedFiles(dir, text string) (paths []string) {
 	}
 	dirs := []string{dir}
 	for _, m := range changesDir().FindAllStringSubmatch(text, -1) {
-		dirs = append(dirs, s.file(m[1]))
+		if named := s.file(m[1]); !slices.Contains(dirs, named) {
+			dirs = append(dirs, named)
+		}
 	}
 	slices.Sort(words)
 	for _, word := range slices.Compact(words) {
