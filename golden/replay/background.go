@@ -7,13 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"kuberow/golden/internal/recording"
-	"kuberow/golden/internal/script"
 	"kuberow/golden/wire"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
@@ -69,7 +67,7 @@ func (s *session) startJob(ctx context.Context, step *recording.Step) error {
 		output, _, err = s.shell.run(ctx, command)
 	}
 	if err == nil {
-		j.pid, err = s.shell.ask(ctx, switchVariables(env, s.kubeconfig.env)+"kuberow_result=$!")
+		j.pid, err = s.shell.ask(ctx, switchVariables(env, s.kubeconfig.env)+watchLatestJob)
 	}
 	if err != nil {
 		return s.cannotRun(ctx, step, output, err)
@@ -176,27 +174,6 @@ func (s *session) pollControllers(ctx context.Context, step *recording.Step) (ac
 		}
 	}
 	return activity, nil
-}
-
-// checkExit returns an error if a job has failed. A signal is no failure, so that a recording can kill a controller.
-// A shell reports a status only once, so a file that calls wait must check it.
-func (s *session) checkExit(ctx context.Context, j *job) error {
-	const firstSignal, shownLines = 128, 10
-	collect := `\command wait ` + j.pid
-	if slices.ContainsFunc(s.document.commandLines(), func(line string) bool { return script.Calls(line, "wait") }) {
-		collect = "kuberow_return 0"
-	}
-	status, err := s.shell.ask(ctx, `\command kill -0 `+j.pid+" || { "+collect+"; kuberow_result=$?; }")
-	if err != nil {
-		return fmt.Errorf("check the background command: %w", err)
-	}
-	j.exited = status != ""
-	if exit, _ := strconv.Atoi(status); exit == 0 || exit > firstSignal { // 0 while it runs
-		return nil
-	}
-	lines := strings.Split(strings.TrimSpace(s.run.Hide(logEnd(j.log))), "\n")
-	return fmt.Errorf("the background command %q exited with status %s:\n%s",
-		j.step.Title(), status, screen.Escape(strings.Join(lines[max(0, len(lines)-shownLines):], "\n")))
 }
 
 // take returns the writes since the last call. busy reports other signs that more will follow.

@@ -34,6 +34,9 @@ func TestDraftIsRecordedAndPassesItsReplay(t *testing.T) {
 		"a job's log":        {"$ echo hidden &\n$ echo a\n", "&\n$ echo a\n| a\n"},
 		"an exit trap":       {"! mkdir once; trap 'rmdir once' EXIT\n$ ls\n", "| once\n| recording.txt\n"},
 		"a redirection":      {"$ exec 3>&1 >/dev/null\n$ echo a; echo b >&3\n", ">&3\n| b\n"},
+		"a stated failed cd": {"$ echo a\n$ cd none 2>/dev/null || false\n? 1\n", "? 1\n"},
+		"a failure after cd": {"$ echo a\n$ cd .. && false\n$ (cd .. && false)\n", "? 1\n$ (cd .. && false)\n? 1\n"},
+		"a quoted document":  {"$ echo \"$(cat <<END\n$ a\nEND\n)\" 'b\n ! c'\n", "| $ a b\n|  ! c\n"},
 		"the way back":       {"$ ls . \"$KUBEROW_TEST_DIR\"\n-- input --\n", "| input\n|\n| <dir>:\n| recording.txt\n-- input --\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -56,6 +59,7 @@ func TestDraftIsRecordedAndPassesItsReplay(t *testing.T) {
 
 func TestDraftIsRefusedWithItsCause(t *testing.T) {
 	const first = "$ echo a\n"
+	const unsimulated = "echo kuberow: the program nsenter is not simulated; "
 	for name, c := range map[string]struct{ draft, message string }{
 		"exit":                   {first + "$ exit 0\n", "ended the shell"},
 		"exec":                   {first + "$ exec true\n", "ended the shell"},
@@ -65,6 +69,14 @@ func TestDraftIsRefusedWithItsCause(t *testing.T) {
 		"a job that fails in sh": {"# shell: sh\n" + first + "$ no-such-program &\n", "exited with status 127"},
 		"bash in sh":             {"# shell: sh\n" + first + "$ [[ a ]] && no-such-program\n", "# shell: bash"},
 		"a job in a line":        {first + "$ true & true\n$ (exit 124)\n", "start it on a line of its own"},
+		"a failed cd":            {first + "$ cd none\n$ touch recording.txt.damage\n", "left the directory unchanged"},
+		"a repeated cd":          {"! mkdir a\n$ cd a && echo a\n$ cd a && echo b\n", "A cd lasts"},
+		"stray apostrophes":      {"$ echo it's\n$ true\n$ echo that's\n", "line 3 looks like a command"},
+		"stray quotes":           {first + "$ echo 5\"\n\n$ echo 6\"\n", "line 5 looks like a command"},
+		"a swallowed setup":      {"$ echo it's\n! echo that's\n", "line 3 looks like a command"},
+		"not simulated":          {first + "$ " + unsimulated + "(exit 126)\n", "pass --kubeconfig"},
+		"not simulated, piped":   {first + "$ " + unsimulated + "false\n", "pass --kubeconfig"},
+		"not simulated in setup": {first + "! " + unsimulated + "(exit 126)\n", "pass --kubeconfig"},
 		"the project's file":     {first + "$ cat recording.txt\n| a\n-- input --\n", `"$KUBEROW_TEST_DIR/recording.txt"`},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -127,6 +127,9 @@ func (s *session) explainFailure(ctx context.Context, command, output string, ex
 
 // explainCommand is like explainFailure, for what the text of the commands shows.
 func (s *session) explainCommand(step *recording.Step) (advice string) {
+	if notSimulated().MatchString(s.latestOutput) {
+		advice += "\n" + programRemedy
+	}
 	if s.file.Shell != "bash" && script.NeedsBash(step.Runnable()) {
 		advice += fmt.Sprintf("\nThe file's shell is %s. If the command needs bash, write \"# shell: bash\".", s.file.Shell)
 	}

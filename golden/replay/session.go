@@ -96,7 +96,7 @@ func (s *session) runSteps(ctx context.Context) error {
 			return fmt.Errorf("line %d: %w", last.Line, err)
 		}
 	}
-	return nil
+	return s.judgeJobs(ctx)
 }
 
 var errCannotRun = errors.New("could not run")
@@ -121,6 +121,14 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	if step.Setup {
 		return s.runSetup(ctx, step, waits)
 	}
+	return s.runCompared(ctx, step, waits)
+}
+
+// runCompared runs a "$" line in the foreground.
+func (s *session) runCompared(ctx context.Context, step *recording.Step, waits *waitWatch) error {
+	if _, err := s.shell.ask(ctx, noteDirectory); err != nil {
+		return s.cannotRun(ctx, step, "", err)
+	}
 	output, exit, err := s.execute(ctx, step, step.Runnable(), waits)
 	isExpected := err == nil && (exit == 0 || exit == step.Exit())
 	if !isExpected {
@@ -136,16 +144,39 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 		return s.cluster.settleCommand(ctx)
 	}
 	failure := s.describeFailure(ctx, step, output, exit, endedShell)
-	if isMissing(exit) && !endedShell {
-		return fmt.Errorf("the command %w: %s\nIf that status is intended, add \"? %d\" below the command",
-			errCannotRun, failure.describe(), exit)
-	}
-	// An update would wait for the same timeout in each run, and then record it as the expected result.
-	if endedShell || step.BeginsToFail(exit) || s.Update && timedOut(step.Command, output, exit) {
-		return failure
+	if err := s.stopAt(ctx, failure); err != nil {
+		return err
 	}
 	s.newFailures = append(s.newFailures, failure)
 	return s.cluster.settleCommand(ctx)
+}
+
+// stopAt returns nil if the run may continue after a failure that the file does not state.
+func (s *session) stopAt(ctx context.Context, failure *commandError) error {
+	step := failure.step
+	switch {
+	case failure.endedShell:
+		return failure
+	case notSimulated().MatchString(s.latestOutput):
+		return fmt.Errorf("the command %w: %s", errCannotRun, failure.describe())
+	case isMissing(failure.exit):
+		return fmt.Errorf("the command %w: %s\nIf that status is intended, add \"? %d\" below the command",
+			errCannotRun, failure.describe(), failure.exit)
+	case script.ChangesDirectory(step.Runnable()):
+		advice, err := s.explainDirectory(ctx)
+		if err != nil {
+			return err
+		}
+		if advice != "" {
+			failure.advice += advice
+			return failure
+		}
+	}
+	// An update would wait for the same timeout in each run, and then record it as the expected result.
+	if step.BeginsToFail(failure.exit) || s.Update && timedOut(step.Command, s.latestOutput, failure.exit) {
+		return failure
+	}
+	return nil
 }
 
 func (s *session) cannotRun(ctx context.Context, step *recording.Step, output string, err error) error {
@@ -204,7 +235,7 @@ func (s *session) runSetup(ctx context.Context, step *recording.Step, waits *wai
 	began := time.Now()
 	reported := false
 	failure := fmt.Sprintf("%q did not exit", step.Title())
-	prepare := `kuberow_dir=$PWD`
+	prepare := noteDirectory
 	for {
 		var output string
 		var exit int

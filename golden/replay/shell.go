@@ -26,12 +26,12 @@ import (
 //
 // It is one line, so that the line numbers in the shell's messages do not depend on the earlier commands. The mark is
 // split, so that a listing of the functions does not contain it.
-const driver = `exec 8>&1; ` +
+const driver = `exec 8>&1; kuberow_start=$PWD kuberow_killed=%s; ` +
 	`kuberow_return() { return "$1"; }; ` +
 	`kuberow_end() { set -- "$1 $- $2"; set +avx; kuberow_result=$1; }; ` +
 	`kuberow_exit() { kuberow_end "${1-$?}" ""; }; ` +
 	`kuberow_report() { command printf '%%s%%s%%s\n' %s %s "${kuberow_result-}" >&8; }; ` +
-	`%s; ` +
+	`%s; %s; ` +
 	`while kuberow_report && command read -r kuberow_result && . %s; do eval "$kuberow_line" </dev/null 8>&-; done`
 
 // What a terminal's shell has, and a script's lacks.
@@ -106,7 +106,9 @@ func startShell(ctx context.Context, name, temp string, prepare func(*exec.Cmd))
 	if name == "bash" {
 		prelude = bashPrelude
 	}
-	cmd := exec.Command(path, "-c", fmt.Sprintf(driver, s.mark[:1], s.mark[1:], prelude, quotePath(s.file)), name)
+	killed := quotePath(s.file + killedSuffix)
+	loop := fmt.Sprintf(driver, killed, s.mark[:1], s.mark[1:], jobWatch, prelude, quotePath(s.file))
+	cmd := exec.Command(path, "-c", loop, name)
 	prepare(cmd)
 	// The commands stay on the terminal, where they may ask for a password.
 	if s.group, err = process.NewGroup(process.Options{Grace: time.Second}); err != nil {

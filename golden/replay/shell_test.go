@@ -140,8 +140,9 @@ func TestDriverStaysOutOfSight(t *testing.T) {
 			"source env.sh\necho $A $B ${PWD##*/}":                     "? 0\nfrom a file local app\n? 0\n",
 			"alias set=false read=false\nA=1\necho $A":                 "? 0\n? 0\n1\n? 0\n",
 			"set >list; typeset -f >>list; :\ncat list >&2\necho last": "? 0\nlast\n? 0\n",
-			"printf open\necho a >/dev/stderr":                         "open? 0\na\n? 0\n",
-			"cd missing 2>a\n:\ncd missing 2>b\ncmp a b":               "? 0\n",
+			"set -x\nwait":                               "? 0\n+ wait\n? 0\n",
+			"printf open\necho a >/dev/stderr":           "open? 0\na\n? 0\n",
+			"cd missing 2>a\n:\ncd missing 2>b\ncmp a b": "? 0\n",
 		}
 		if name == "bash" {
 			cases["false | true\necho ${PIPESTATUS[*]}"] = "1 0\n? 0\n"

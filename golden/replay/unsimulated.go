@@ -34,6 +34,14 @@ The ways out:
   - write "# pod-simulation: ready" below the file's header, which assumes that it succeeds;
   - pass --kubeconfig for a cluster with real containers`
 
+// notSimulated matches what kubectl exec or run prints in place of a result. A recording of it would test nothing.
+var notSimulated = lazyregexp.New(`kuberow: .+ is not simulated`)
+
+const programRemedy = `That error is the simulator's, and a real container would not print it. The ways out:
+  - use a program that is simulated; see kuberow docs simulation;
+  - leave the command out;
+  - pass --kubeconfig for a cluster with real containers.`
+
 // An object is a pod or Job. Without a name, it is all of them in a namespace.
 type object struct{ namespace, resource, name string }
 

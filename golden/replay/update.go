@@ -20,6 +20,9 @@ const (
 
 func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	f := d.file
+	if err := f.CheckQuotes(); err != nil {
+		return err
+	}
 	mayPass := !d.conflicted && (p.Seed == "" || p.Seed == f.Seed) && !f.ChecksNothing()
 	f.Seed = cmp.Or(p.Seed, f.Seed)
 	if f.LacksValues() {

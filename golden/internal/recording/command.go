@@ -40,6 +40,20 @@ func (p *parser) command(mark, first string) error {
 	return nil
 }
 
+// CheckQuotes returns an error if two stray quotes seem to have joined commands that have no recorded result yet.
+func (f *File) CheckQuotes() error {
+	for _, s := range f.Steps {
+		if !s.isEmpty() {
+			continue
+		}
+		if n := script.QuotedLine(s.Runnable(), "$ ", "! "); n > 0 {
+			return fmt.Errorf("line %d looks like a command, but is inside a quoted string of the command on line %d; "+
+				"close or escape the quote, or use a here-document if the line is meant as text", s.Line+n, s.Line)
+		}
+	}
+	return nil
+}
+
 // Title returns the command's first line, for messages.
 func (s *Step) Title() string {
 	if first, _, isContinued := strings.Cut(s.Command, "\n"); isContinued {

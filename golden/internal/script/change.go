@@ -43,6 +43,12 @@ func HasFinalEffect(command string) (found bool) {
 	return found
 }
 
+// ChangesDirectory reports whether a command has a call that would change the directory of its own shell.
+func ChangesDirectory(command string) (found bool) {
+	inShell(command, func(node syntax.Node) { found = found || calls(node, "cd", "pushd", "popd") })
+	return found
+}
+
 // EndsInChange reports whether the last thing that a command does is only of use to later commands, as a cd is.
 func EndsInChange(command string) (ends bool) {
 	inShell(command, func(node syntax.Node) {

@@ -131,6 +131,34 @@ func Words(command string) (words []string) {
 	return words
 }
 
+// QuotedLine returns the index of a line that starts inside a quoted string, and with one of the prefixes, or 0.
+func QuotedLine(command string, prefixes ...string) (index int) {
+	search := func(text syntax.Node) {
+		for i := int(text.Pos().Offset()); i < int(text.End().Offset()) && index == 0; i++ {
+			follows := func(prefix string) bool { return strings.HasPrefix(command[i+1:], prefix) }
+			if command[i] == '\n' && slices.ContainsFunc(prefixes, follows) {
+				index = strings.Count(command[:i+1], "\n")
+			}
+		}
+	}
+	syntax.Walk(parse(command), func(node syntax.Node) bool {
+		switch n := node.(type) {
+		case *syntax.Redirect:
+			return n.Hdoc == nil
+		case *syntax.SglQuoted:
+			search(n)
+		case *syntax.DblQuoted:
+			for _, part := range n.Parts {
+				if _, isText := part.(*syntax.Lit); isText {
+					search(part)
+				}
+			}
+		}
+		return true
+	})
+	return index
+}
+
 // IsBackground reports whether all of a command runs in the background.
 func IsBackground(command string) bool {
 	statements := parse(command).Stmts
