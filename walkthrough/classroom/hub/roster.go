@@ -94,7 +94,12 @@ func (h *hub) storeMembers(changed []classdb.Member) error {
 	}
 	for i, m := range changed {
 		if s := h.student(m.ID); s != nil {
+			was := s.person()
 			h.update(s, func() { s.setPerson(m.Person) })
+			isLost := func(account string) bool { return account != "" && !m.SignsInAs(account) }
+			if isLost(was.Login) || isLost(was.Email) { // whoever signed in with it must not keep the terminal
+				h.gate.Streams.Disconnect(s.Key)
+			}
 			continue
 		}
 		s := &student{Student: rows[i]}

@@ -13,7 +13,7 @@ import (
 	"kuberow/walkthrough/classroom/submission"
 )
 
-// rosterPlan is what importing a roster does. It never removes or renames anyone.
+// rosterPlan is what importing a roster does. It removes nobody, and renames only to settle a conflict.
 type rosterPlan struct {
 	Added     []classdb.Member `json:"added"`
 	Updated   []classdb.Member `json:"updated"` // they get the file's accounts
@@ -22,6 +22,9 @@ type rosterPlan struct {
 	Unlisted  []classdb.Member `json:"unlisted"` // they are not in the file, and stay in the class
 
 	OtherNames []otherName `json:"otherNames"` // they are in one of the lists above too
+
+	Conflicts []string     `json:"conflicts"` // until the teacher chooses an anchor, the plan has nothing else
+	Corrected []correction `json:"corrected"`
 }
 
 // otherName is a student whom the file names differently.
@@ -30,7 +33,7 @@ type otherName struct {
 	InFile string `json:"inFile"`
 }
 
-func (h *hub) importRoster(roster *lms.Roster, preview bool) (*rosterPlan, error) {
+func (h *hub) importRoster(roster *lms.Roster, keep anchor, preview bool) (*rosterPlan, error) {
 	people, err := roster.People()
 	if err != nil {
 		return nil, err
@@ -48,14 +51,31 @@ func (h *hub) importRoster(roster *lms.Roster, preview bool) (*rosterPlan, error
 	if err != nil {
 		return nil, err
 	}
-	plan, err := planImport(people, formerNames, existing)
-	if err == nil {
-		err = h.checkRoom(len(plan.Added))
+	conflicts, disputed := findConflicts(people, existing)
+	if conflicts != nil && keep == "" {
+		if preview {
+			return &rosterPlan{Conflicts: conflicts}, nil
+		}
+		return nil, errNoAnchor
 	}
-	if err != nil || preview {
+	settled, err := keep.settle(people, existing, disputed)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := planImport(people, formerNames, settled)
+	if err != nil {
+		return nil, err
+	}
+	plan.Conflicts = conflicts
+	plan.addCorrections(existing, settled)
+	if err := h.checkRoom(len(plan.Added)); err != nil || preview {
 		return plan, err
 	}
-	return plan, h.storeMembers(slices.Concat(plan.Updated, plan.Added))
+	changed := slices.Concat(plan.Updated, plan.Added)
+	for _, c := range plan.Corrected {
+		changed = append(changed, c.Member)
+	}
+	return plan, h.storeMembers(changed)
 }
 
 // planImport also recognizes each person by the name under which an earlier release would have imported them.
@@ -109,14 +129,18 @@ func planImport(people []lms.Person, formerNames []string, existing []classdb.Me
 	return plan, nil
 }
 
-func (plan *rosterPlan) merge(m classdb.Member, p lms.Person) {
-	merged := m
-	merged.Email = cmp.Or(p.Email, m.Email)
+// withAccounts gives m the accounts that p has.
+func withAccounts(m classdb.Member, p lms.Person) classdb.Member {
+	m.Email = cmp.Or(p.Email, m.Email)
 	if hasAddedDomain := strings.HasPrefix(m.Login, p.Login+"@"); !hasAddedDomain { // as a proxy needs
-		merged.Login = cmp.Or(p.Login, m.Login)
+		m.Login = cmp.Or(p.Login, m.Login)
 	}
-	merged.Number = cmp.Or(p.Number, m.Number)
-	switch {
+	m.Number = cmp.Or(p.Number, m.Number)
+	return m
+}
+
+func (plan *rosterPlan) merge(m classdb.Member, p lms.Person) {
+	switch merged := withAccounts(m, p); {
 	case m.Removed:
 		plan.Removed = append(plan.Removed, m)
 	case merged == m:

@@ -113,7 +113,11 @@ func (h *hub) serveImport(_ http.ResponseWriter, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	plan, err := h.importRoster(roster, r.URL.Query().Has("preview"))
+	keep := anchor(r.URL.Query().Get("keep"))
+	if keep != "" && keep != keepName && keep != keepLogin {
+		return nil, fmt.Errorf("keep must be %s or %s, got %q", keepName, keepLogin, keep)
+	}
+	plan, err := h.importRoster(roster, keep, r.URL.Query().Has("preview"))
 	if err != nil {
 		return nil, rosterError(err)
 	}

@@ -12,8 +12,9 @@ import (
 type Column struct {
 	Names   []string // its possible headings, in order of preference; an added column gets the first
 	Scores  []Score
-	Maximum float64 // of the scores; 0 if it is unknown
-	Scale   float64 // the maximum to convert them to; 0 for the one that the gradebook states
+	Roster  []Person // everyone in the class, even without a score
+	Maximum float64  // of the scores; 0 if it is unknown
+	Scale   float64  // the maximum to convert them to; 0 for the one that the gradebook states
 
 	Only    bool   // the gradebook is for this column only, so a heading such as Grade matches too
 	Heading string // the teacher's choice, which replaces Names; may be empty
@@ -93,6 +94,7 @@ func (f *filling) matchEveryone(columns []Column) {
 	var people []Score
 	seen := map[Person]bool{}
 	for _, c := range columns {
+		f.roster = c.Roster
 		for _, score := range c.Scores {
 			if !seen[score.Person] {
 				seen[score.Person] = true

@@ -19,6 +19,7 @@ type Gradebook struct {
 	roles    []role
 	layout   layout
 	students []*student
+	roster   []Person // the class, if it is known
 	column   int
 	added    bool // the column is new
 	headless bool // see dropHeader

@@ -235,6 +235,14 @@ func (g *Gradebook) holdersOf(p Person) []*student {
 // match finds the one row that agrees with both the name in a submission and the account that uploaded it.
 // With an error, it returns the rows that the submission might belong to.
 func (g *Gradebook) match(score Score) ([]*student, error) {
+	rows, err := g.findRow(score)
+	if err == nil {
+		err = g.checkIdentity(rows[0], score)
+	}
+	return rows, err
+}
+
+func (g *Gradebook) findRow(score Score) ([]*student, error) {
 	if rows := g.holdersOf(score.Person); len(rows) == 1 {
 		return rows, nil
 	}

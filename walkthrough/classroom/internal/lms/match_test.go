@@ -80,3 +80,22 @@ func TestBlackboardGetsOnlyPoints(t *testing.T) {
 		t.Errorf("a new column: got %s", got)
 	}
 }
+
+func TestNameOfOneRowAndAccountOfAnother(t *testing.T) {
+	const book = "Student,ID,SIS Login ID,Grade\n\"Li, Bo\",1,bo@example.edu,\n\"King, Ada\",2,ada@example.edu,\n"
+	for _, c := range []struct {
+		score Score
+		want  string
+	}{
+		{Score{Student: "Ada King <bo@example.edu>"}, ""},
+		{Score{Student: "Bobby <bo@example.edu>"}, "1"},
+		{Score{Student: "me", Uploader: UploaderOf("kingada_1_9_a")}, ""},
+		{Score{Student: "me", Uploader: UploaderOf("librobert_1_9_a")}, "1"},
+		{Score{Student: "Ada King", Person: Person{Name: "Ada King", Email: "bo@example.edu"}}, ""},
+		{Score{Student: "Bobby", Person: Person{Name: "Bobby", Email: "bo@example.edu"}}, "1"},
+	} {
+		if got := filledRows(t, book, c.score); got != c.want {
+			t.Errorf("%+v: filled the rows %q", c.score, got)
+		}
+	}
+}

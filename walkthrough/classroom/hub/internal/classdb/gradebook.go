@@ -83,6 +83,7 @@ func (b *Gradebook) Add(column lms.Column, assignments ...Scores) {
 		}
 	}
 	for _, t := range totals {
+		column.Roster = append(column.Roster, t.Person)
 		entered := t.hasEntry || t.counts && b.Zeros && !t.stillOpen
 		effect := "that week's total has only its other assignments, and is not scaled up"
 		if !entered || t.Ungraded {

@@ -49,7 +49,7 @@ func (m Member) CheckDistinct(others []Member) error {
 		case account != "" && other.Removed:
 			return fmt.Errorf("%q belongs to %s, who was removed from the class", account, other.Name)
 		case account != "":
-			return fmt.Errorf("%q already belongs to %s", account, other.Name)
+			return fmt.Errorf("%q already belongs to %s; edit that student first", account, other.Name)
 		case other.HasName(m.Name):
 			return fmt.Errorf("another student is named %q; rename one of them", other.Name)
 		}

@@ -11,6 +11,7 @@ import { attempt, input, openForm } from './teacher-common.js';
 const LABELS = { name: 'Name, or first name', lastName: 'Last name', email: 'Email', login: 'Login', number: 'ID' };
 
 const OUTCOMES = {
+  corrected: 'Their work, scores and link will belong to the student after the arrow',
   added: 'Will be added',
   updated: 'Will get the email address, login or ID from the file',
   otherNames: 'Have another name in the file, and keep theirs until you edit it',
@@ -24,6 +25,7 @@ const UNKNOWN_FIRST_ROW = 'Choose what the file starts with.';
 
 const dialog = byID('importing');
 const firstRow = byID('first-row', HTMLSelectElement);
+const keep = byID('keep', HTMLSelectElement);
 
 /** @type {Map<string, string>} The column that the teacher chose for a field. Columns count from 1, and 0 is none. */
 const chosen = new Map();
@@ -33,6 +35,7 @@ let previews = 0;
 function sendRoster(route, ...extra) {
   const query = new URLSearchParams([['encoding', byID('encoding', HTMLSelectElement).value], ...chosen, ...extra]);
   query.set('firstRow', firstRow.value);
+  query.set('keep', keep.value);
   return call(`teacher/${route}?${query}`, input('roster-file').files?.[0] ?? new Blob());
 }
 
@@ -62,14 +65,25 @@ function showColumns({ headerRow, headings, sources, guessed }) {
   byID('roster-columns').hidden = false;
 }
 
+/** @param {string[]} conflicts */
+function showConflicts(conflicts) {
+  show(byID('conflict-list'), ...conflicts.map(text => make('li', {}, text)));
+  keep.required = conflicts.length > 0;
+  byID('conflicts').hidden = !keep.required;
+  if (!keep.required) keep.value = '';
+}
+
+/** @param {Member} m */
+const identity = m => [...new Set([m.name, m.email, m.login, m.number])].filter(Boolean).join(' · ');
+
 /** @param {Record<string, Member[] | null>} plan */
 function showPlan(plan) {
-  /** @param {Member & { inFile?: string }} m */
-  const item = m => make('li', {}, [...new Set([m.name, m.email, m.login, m.number])].filter(Boolean).join(' · '),
+  /** @param {Member & { inFile?: string, was?: Member }} m */
+  const item = m => make('li', {}, m.was ? `${identity(m.was)} → ` : '', identity(m),
     m.inFile ? ` (in the file: ${m.inFile})` : '');
   show(byID('plan'), ...Object.entries(OUTCOMES).map(([outcome, title]) => {
     const members = plan[outcome];
-    if (!members) return '';
+    if (!members?.length) return '';
     return make('details', { open: outcome !== 'unchanged' },
       make('summary', {}, `${title}: ${members.length}`), make('ul', {}, ...members.map(item)));
   }));
@@ -86,7 +100,9 @@ async function preview() {
     if (!columns.identifying) return show(byID('plan'), make('p', {}, UNKNOWN_HEADINGS));
     if (firstRow.validity.valueMissing) return show(byID('plan'), make('p', {}, UNKNOWN_FIRST_ROW));
     const plan = await sendRoster('roster', ['preview', '']);
-    if (current === previews) showPlan(plan);
+    if (current !== previews) return;
+    showConflicts(plan.conflicts ?? []);
+    showPlan(plan);
   } catch (error) {
     if (current === previews) throw error;
   }
@@ -97,6 +113,7 @@ function forgetFile() {
   firstRow.value = '';
   firstRow.required = false;
   byID('roster-columns').hidden = true;
+  showConflicts([]);
   show(byID('plan'));
 }
 
@@ -109,7 +126,7 @@ for (const [field, label] of Object.entries(LABELS)) {
   };
   byID('column-menus').append(make('label', {}, label, menu));
 }
-byID('encoding').onchange = firstRow.onchange = () => attempt(dialog, preview);
+byID('encoding').onchange = firstRow.onchange = keep.onchange = () => attempt(dialog, preview);
 // Choosing the same file again is no change, although its rows may have been corrected.
 byID('roster-file').oncancel = () => input('roster-file').value && attempt(dialog, preview);
 byID('roster-file').onchange = () => {
