@@ -116,15 +116,23 @@ func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route 
 		return err
 	}
 	var running *run
-	h.locked(func() { running = s.run })
+	var solved bool
+	h.locked(func() {
+		running = s.run
+		solved = s.status.Solved
+	})
 	if running == nil {
 		return problem{http.StatusServiceUnavailable, "your container is not running"}
 	}
 	if err := running.checkAssignment(r); err != nil {
 		return err
 	}
-	if strings.HasPrefix(route, "page/") && h.assignment(running.assignment).Exam { // it reads the whole database
+	switch a := h.assignment(running.assignment); {
+	case !strings.HasPrefix(route, "page/"):
+	case a.Exam: // the ripple reads the whole database
 		return problem{http.StatusForbidden, "an exam has no ripple"}
+	case a.exercise.Traits().Unaided != "" && !solved: // its findings would be a hint that nothing records
+		return problem{http.StatusForbidden, "a drill has no ripple until it is solved"}
 	}
 	target := "/exercise/" + route + "?" + r.URL.Query().Encode()
 	if route != "page/feed" {

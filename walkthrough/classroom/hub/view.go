@@ -14,6 +14,7 @@ type view struct {
 	Assignments []*assignment     `json:"assignments"` // Open applies to this student
 	Assignment  int64             `json:"assignment"`
 	Submitted   map[int64]int64   `json:"submitted"` // when the student last submitted, by assignment
+	Done        map[int64]bool    `json:"done"`      // see isDone
 	Status      workspace.Status  `json:"status"`
 	Size        workspace.Size    `json:"size"`
 	Waiting     bool              `json:"waiting"` // for help
@@ -37,7 +38,7 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 		v = view{
 			Name: s.Name, Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
 			Waiting: s.HelpAt > 0, Watched: s.watchers > 0, Warning: s.warning, MovedFrom: s.movedFrom, Now: now,
-			Running: s.Container != "",
+			Running: s.Container != "", Done: map[int64]bool{},
 		}
 		for _, a := range h.assignments {
 			if a.Deleted && a.ID != s.Assignment {
@@ -79,9 +80,21 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 		if !graded[i].Released {
 			g = g.Withheld()
 		}
+		if isDone(&g, v.Submitted[g.Assignment] != 0) {
+			v.Done[g.Assignment] = true
+		}
 		v.Grades = append(v.Grades, g)
 	}
 	return v, changed
+}
+
+// isDone reports whether a student has nothing left to do, as far as they can see. While the score is hidden, that is
+// once they have submitted.
+func isDone(shown *classdb.Grade, submitted bool) bool {
+	if shown.Maximum > 0 {
+		return shown.Points >= shown.Maximum
+	}
+	return submitted && !shown.Grading && shown.Failure == ""
 }
 
 // serveView is for a page without a socket, as after its assignment has closed. It starts no container.

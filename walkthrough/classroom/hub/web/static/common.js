@@ -9,6 +9,7 @@
  *   checklist: Check[] | null, checkedAt: number, noSolution: string, draft: string }} Status
  * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
  *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string,
+ *   done: Record<number, boolean>,
  *   name: string, exam?: boolean, retry: boolean, replies: import('./replies.js').Reply[] }} View
  */
 

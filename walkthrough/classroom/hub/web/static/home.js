@@ -18,7 +18,7 @@ const itemsOf = (view, group) => group.assignments.flatMap(id => {
   const a = view.assignments.find(one => one.id === id);
   const g = view.grades?.find(one => one.assignment === id);
   if (!a || !g) return [];
-  return { a, g, done: g.maximum ? g.points >= g.maximum : Boolean(view.submitted[id]) };
+  return { a, g, done: Boolean(view.done[id]) };
 });
 
 /** @param {Item} item */

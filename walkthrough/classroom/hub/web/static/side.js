@@ -14,6 +14,7 @@ export class Side {
   #applications = [];
   #prefix = '';
   #cluster = '';
+  #loaded = '';
   #ripple;
 
   /** @param {string} ripple Its address. */
@@ -37,9 +38,18 @@ export class Side {
   showCluster(cluster) {
     if (cluster === this.#cluster) return;
     this.#cluster = cluster;
-    byID('ripple', HTMLIFrameElement).src = cluster ? `${this.#ripple}?${encodeURIComponent(cluster)}` : 'about:blank';
     this.#offer([], '');
     this.refresh();
+  }
+
+  /** @param {boolean} isWithheld The frame then loads nothing, because the hub would refuse its requests. */
+  showRipple(isWithheld) {
+    const frame = byID('ripple', HTMLIFrameElement);
+    frame.hidden = isWithheld;
+    byID('spoiler').hidden = !isWithheld;
+    const address = this.#cluster && !isWithheld ? `${this.#ripple}?${encodeURIComponent(this.#cluster)}` : '';
+    if (address !== this.#loaded) frame.src = address || 'about:blank';
+    this.#loaded = address;
   }
 
   /** Updates the menu. It does not reload the application, because each request shows in the pods' logs. */

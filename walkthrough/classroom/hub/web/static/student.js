@@ -282,13 +282,12 @@ class Room {
     }
 
     byID('side').hidden = byID('erasing').hidden = Boolean(view.exam);
-    byID('ripple').hidden = kind.endsWith('drill') && !status.solved;
-    byID('spoiler').hidden = !byID('ripple').hidden;
     if (status.cluster && status.cluster !== this.#cluster) {
       this.#cluster = status.cluster;
       this.#side.showCluster(view.exam ? '' : status.cluster);
       this.#editor.refresh();
     }
+    this.#side.showRipple(kind.endsWith('drill') && !status.solved);
   }
 
   /** @param {RecordView} view */
@@ -314,9 +313,9 @@ class Room {
    * @param {View} view
    * @param {View | undefined} before
    */
-  #showAssignments({ assignments, assignment, submitted }, before) {
+  #showAssignments({ assignments, assignment, submitted, done }, before) {
     const open = assignments.filter(a => a.open || a.id === assignment);
-    this.#menu.show(open.map(({ id, title }) => ({ id, title: title + (submitted[id] ? ' ✓' : '') })), assignment);
+    this.#menu.show(open.map(({ id, title }) => ({ id, title: title + (done[id] ? ' ✓' : '') })), assignment);
     document.title = `${this.#home.visible ? 'Course' : open.find(a => a.id === assignment)?.title} - kuberow`;
     const time = new Date(submitted[assignment] * 1000);
     show(byID('submitted'), submitted[assignment] ? `Submitted ${time.toLocaleTimeString()}` : '');
