@@ -49,6 +49,11 @@ func CellsOf(ctx context.Context, q sqlx.QueryerContext, t Table, value string) 
 	if err != nil {
 		return nil, err
 	}
+	return cellsOf(ctx, q, t, object, row, value)
+}
+
+// cellsOf takes the queries of the views object and NAME_row.
+func cellsOf(ctx context.Context, q sqlx.QueryerContext, t Table, object, row, value string) ([]any, error) {
 	var named struct{ Metadata struct{ Name string } }
 	if strings.Count(value, "{")+strings.Count(value, "[") >= maxJSONDepth {
 		_ = json.Unmarshal([]byte(value), &named) // only a fallback, in case SQLite cannot parse the value

@@ -47,7 +47,8 @@ SELECT o.id, o.namespace, o.name,
   END AS completions, -- pods that succeeded and pods that must, as text: 1/3
   CASE
     WHEN o.value ->> '$.status.startTime' IS NULL THEN ''
-    ELSE {{duration coalesce({{seconds o.value ->> '$.status.completionTime'}}, (SELECT now FROM clock)) - {{seconds o.value ->> '$.status.startTime'}}}}
+    WHEN {{seconds o.value ->> '$.status.completionTime'}} IS NULL THEN {{since o.value ->> '$.status.startTime'}}
+    ELSE {{duration {{seconds o.value ->> '$.status.completionTime'}} - {{seconds o.value ->> '$.status.startTime'}}}}
   END AS duration, -- how long it has run, as text
   o.age,
   {{containers $.spec.template; $.name}} AS containers, -- the names of the template's containers, separated by commas

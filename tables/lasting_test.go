@@ -2,6 +2,7 @@ package tables
 
 import (
 	"encoding/json"
+	"regexp"
 	"testing"
 	"time"
 
@@ -19,7 +20,7 @@ func TestLastingCells(t *testing.T) {
 		lasting++
 		key := table.Prefix + "default/a"
 		id := s.put(t, write{key: key, value: `{"metadata":{"name":"a","namespace":"default","creationTimestamp":"2026-01-09T10:00:00Z"},
-			"spec":{"containers":[{"name":"c"}]},"status":{"phase":"Running","lastScheduleTime":"2026-01-08T10:00:00Z","containerStatuses":[{"name":"c","ready":true,"restartCount":2,
+			"spec":{"containers":[{"name":"c"}]},"status":{"phase":"Running","startTime":"2026-01-09T10:30:00Z","lastScheduleTime":"2026-01-08T10:00:00Z","containerStatuses":[{"name":"c","ready":true,"restartCount":2,
 			"state":{"running":{}},"lastState":{"terminated":{"exitCode":1,"finishedAt":"2026-01-09T11:00:00Z"}}}]}}`})
 		marked, err := LastingCells(t.Context(), s, table, []int64{id})
 		if err != nil {
@@ -48,6 +49,18 @@ func TestLastingCells(t *testing.T) {
 	}
 	if t.Logf("%d of %d tables have lasting cells", lasting, len(all())); lasting < 20 {
 		t.Errorf("only %d", lasting)
+	}
+}
+
+// The web UI fills in the time of an earlier revision, so no cell may read the present.
+func TestEveryCellIsOfItsRow(t *testing.T) {
+	commentOrText := regexp.MustCompile(`--.*|'[^']*'`)
+	source := regexp.MustCompile(`(FROM|JOIN)\s+` + elsewhere.String())
+	for _, table := range All() {
+		_, row, _ := table.lasting()
+		if found := source.FindString(commentOrText.ReplaceAllString(row, "")); found != "" {
+			t.Errorf("%s reads %s", table.Name, found)
+		}
 	}
 }
 

@@ -145,7 +145,7 @@ const drawnWell = `(() => {
 		if (!follows || l.up >= i) wrong.push('up: ' + l.texts[0]);
 	});
 	for (const e of document.querySelectorAll('#lanes .name')) chips.push([e.textContent, e.getBoundingClientRect()]);
-	for (const e of document.querySelectorAll('#lanes :is(.chip, .by):not(.future)')) {
+	for (const e of document.querySelectorAll('#lanes :is(.chip, .by, .name):not(.future)')) {
 		if (e.scrollWidth > e.clientWidth + 1) wrong.push('clipped: ' + e.textContent);
 		const texts = document.createTreeWalker(e, NodeFilter.SHOW_TEXT), range = document.createRange();
 		while (texts.nextNode()) for (const word of texts.currentNode.data.matchAll(/[A-Za-z]+/g)) {

@@ -227,7 +227,7 @@ const cacheEntryBytes = 160
 // cacheKey identifies a response by the parameters that the routes read.
 func cacheKey(req *http.Request) string {
 	parts, query := []string{req.URL.Path}, req.URL.Query()
-	for _, name := range []string{"id", "beside", "origin", "at", "kind", "index", "term", "namespace", "filter", "page", "rows", "sort", "live"} {
+	for _, name := range []string{"id", "beside", "origin", "at", "kind", "index", "term", "namespace", "filter", "page", "rows", "sort", "live", "key"} {
 		parts = append(parts, query.Get(name))
 	}
 	return fmt.Sprintf("%q", parts)

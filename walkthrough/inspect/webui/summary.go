@@ -15,9 +15,8 @@ import (
 
 // summary is what sorting and coloring need to know about a kv row. Rows never change, so summaries are cached.
 type summary struct {
-	failure           string // the error in its status; see findings.failure
-	lane              string // of the writer
-	created, lastSeen int64  // Unix times; 0 if unknown
+	failure string // the error in its status; see findings.failure
+	lane    string // of the writer
 }
 
 // unreadable is the failure of a row that holds no object. No node has this name, so it also names a shelf.
@@ -48,8 +47,7 @@ func (p *Page) summarize(ctx context.Context, ids []int64) (map[int64]summary, e
 		SELECT kv.id, q.user, q.agent, q.step, coalesce(o.value ->> '$.kind', ''),
 			-- Containers that are killed because their pod is deleted have not failed.
 			iif(kv.version > 0 AND o.value ->> '$.metadata.deletionTimestamp' IS NULL, o.value -> '$.status', NULL),
-			o.value ->> '$.type' IS 'Warning', coalesce(unixepoch(o.created), 0),
-			coalesce(unixepoch(coalesce(o.value ->> '$.lastTimestamp', o.value ->> '$.eventTime', o.created)), 0),
+			o.value ->> '$.type' IS 'Warning',
 			-- Upstream's encrypted and protobuf forms start with k8s.
 			kv.version > 0 AND kv.key GLOB '/registry/*' AND o.value -> '$.metadata' IS NULL
 				AND o.value -> '$.kind' IS NULL AND hex(substr(CAST(kv.value AS BLOB), 1, 3)) <> hex('k8s')
@@ -64,8 +62,7 @@ func (p *Page) summarize(ctx context.Context, ids []int64) (map[int64]summary, e
 		var s summary
 		var status []byte
 		var warning, damaged bool
-		err := rows.Scan(&r.ID, &r.User, &r.Agent, &r.Step, &r.Kind, &status, &warning, &s.created, &s.lastSeen,
-			&damaged)
+		err := rows.Scan(&r.ID, &r.User, &r.Agent, &r.Step, &r.Kind, &status, &warning, &damaged)
 		if err != nil {
 			return nil, fmt.Errorf("read an object's status: %w", err)
 		}

@@ -106,7 +106,7 @@ func (s *state) paginate(rows []sqlstore.KV, want selection) []sqlstore.KV {
 }
 
 // cellFunc returns a row's cell in one column, given what render returned for the row.
-type cellFunc func(kv sqlstore.KV, texts []string) any
+type cellFunc func(kv sqlstore.KV, row rendered) any
 
 // tableColumns returns the columns that kubectl get prints.
 func tableColumns(
@@ -114,23 +114,18 @@ func tableColumns(
 ) (heads []string, columns []cellFunc) {
 	if withNamespace {
 		heads = append(heads, "NAMESPACE")
-		columns = append(columns, func(kv sqlstore.KV, _ []string) any { return namespaceOf(kv.Key, t) })
+		columns = append(columns, func(kv sqlstore.KV, _ rendered) any { return namespaceOf(kv.Key, t) })
 	}
 	for i, c := range t.Columns {
 		if !c.Declared() || c.Priority != 0 {
 			continue
 		}
 		heads = append(heads, strings.ToUpper(c.Name))
-		columns = append(columns, func(kv sqlstore.KV, texts []string) any {
-			switch summary := summaries[kv.ID]; {
-			case summary.failure == unreadable:
+		columns = append(columns, func(kv sqlstore.KV, row rendered) any {
+			if summaries[kv.ID].failure == unreadable {
 				return unreadableCell(c.Name, kv.Key)
-			case c.SQL == "age" && summary.created != 0 && !t.IsCustom:
-				return summary.created
-			case c.SQL == "last_seen" && summary.lastSeen != 0 && !t.IsCustom:
-				return summary.lastSeen
 			}
-			return texts[i]
+			return row.cells[i]
 		})
 	}
 	return heads, columns
@@ -177,42 +172,60 @@ func (p *Page) filter(
 	}
 	texts, err := p.render(ctx, t, rows, s.At)
 	return slices.DeleteFunc(rows, func(kv sqlstore.KV) bool {
-		searched := append(texts[kv.ID], namespaceOf(kv.Key, t), s.found.failure(kv.Key, summaries[kv.ID]))
+		searched := append(texts[kv.ID].texts, namespaceOf(kv.Key, t), s.found.failure(kv.Key, summaries[kv.ID]))
 		line := strings.ToLower(strings.Join(searched, " "))
 		return slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(line, word) })
 	}), err
 }
 
-// render returns the text of every column of the rows, by id, with durations as of now.
-func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, now int64) (map[int64][]string, error) {
+// rendered is every column of a row.
+type rendered struct {
+	texts []string
+	cells []any // the texts, but a duration that still grows is the Unix time that it counts from
+}
+
+// render returns the rows by id, with durations as of now.
+func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, now int64) (map[int64]rendered, error) {
 	encoded, err := p.lastingCells(ctx, t, rows)
 	if err != nil {
 		return nil, fmt.Errorf("render %s: %w", t.Name, err)
 	}
-	texts := make(map[int64][]string, len(rows))
+	all := make(map[int64]rendered, len(rows))
 	for _, kv := range rows {
-		var values []any
-		decoder := json.NewDecoder(bytes.NewReader(tables.Fill(nil, encoded[kv.ID], time.Unix(now, 0))))
-		decoder.UseNumber()
-		if decoder.Decode(&values) != nil { // the view could not render the row
-			values = []any{path.Base(kv.Key)}
-		}
 		if t.IsCustom {
-			if values, err = p.redactCells(ctx, t, kv, values); err != nil {
+			if encoded[kv.ID], err = p.redactCells(ctx, t, kv, encoded[kv.ID]); err != nil {
 				return nil, err
 			}
 		}
-		texts[kv.ID] = make([]string, len(t.Columns))
-		for i, value := range values {
-			if value != nil {
-				texts[kv.ID][i] = fmt.Sprint(value)
-			}
-			if t.Columns[i].SQL == "message" {
-				texts[kv.ID][i] = redact.KnownIn(ctx).Text(texts[kv.ID][i])
-			}
+		var values []any
+		decoder := json.NewDecoder(bytes.NewReader(encoded[kv.ID]))
+		decoder.UseNumber()
+		if decoder.Decode(&values) != nil || values == nil { // the view could not render the row
+			values = []any{path.Base(kv.Key)}
+		}
+		all[kv.ID] = renderRow(ctx, t, values, now)
+	}
+	return all, nil
+}
+
+// renderRow takes lasting cells.
+func renderRow(ctx context.Context, t tables.Table, values []any, now int64) rendered {
+	row := rendered{make([]string, len(t.Columns)), make([]any, len(t.Columns))}
+	for i, c := range t.Columns {
+		var lasting string
+		if i < len(values) && values[i] != nil {
+			lasting = fmt.Sprint(values[i])
+		}
+		row.texts[i] = tables.FillText(lasting, time.Unix(now, 0))
+		if c.SQL == "message" {
+			row.texts[i] = redact.KnownIn(ctx).Text(row.texts[i])
+		}
+		row.cells[i] = row.texts[i]
+		if began, grows := tables.CountsFrom(lasting); grows && began <= now+1 { // kubectl calls later ones invalid
+			row.cells[i] = began
 		}
 	}
-	return texts, nil
+	return row
 }
 
 // lastingCells is tables.LastingCells with a cache. It leaves out malformed rows.
@@ -250,15 +263,15 @@ func (p *Page) lastingCells(ctx context.Context, t tables.Table, rows []sqlstore
 }
 
 // redactCells renders a custom resource again if it embeds a Secret, which a printer column could point into.
-func (p *Page) redactCells(ctx context.Context, t tables.Table, kv sqlstore.KV, values []any) ([]any, error) {
+func (p *Page) redactCells(ctx context.Context, t tables.Table, kv sqlstore.KV, cells []byte) ([]byte, error) {
 	var value []byte
 	if err := p.store.Reader().GetContext(ctx, &value, `SELECT value FROM kv WHERE id = ?`, kv.ID); err != nil {
 		return nil, fmt.Errorf("read row %d: %w", kv.ID, err)
 	}
 	if hidden := redact.Value(kv.Key, value); !bytes.Equal(hidden, value) {
-		return tables.CellsOf(ctx, p.store.Reader(), t, string(hidden))
+		return tables.LastingCellsOf(ctx, p.store.Reader(), t, string(hidden))
 	}
-	return values, nil
+	return cells, nil
 }
 
 // malformed reports whether a view failed on a field of the wrong JSON type, which an etcd client can store.

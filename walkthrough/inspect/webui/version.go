@@ -8,11 +8,14 @@ import (
 	"net/http"
 )
 
-// version says which row an object has at a revision. The request names the object by any of its rows.
+// version says which row an object has at a revision. The request names the object by any of its rows,
+// and by its key in case that row has been compacted.
 type version struct {
 	Asked   int64 `json:"asked"`   // that row
 	Written int64 `json:"written"` // its revision
 	ID      int64 `json:"id"`      // may be a deletion; 0 if the key has no row yet
+
+	Key string `json:"key"`
 }
 
 func (p *Page) version(ctx context.Context, req *http.Request) (any, error) {
@@ -24,19 +27,24 @@ func (p *Page) version(ctx context.Context, req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	var v version
+	v := version{Asked: id}
 	var current, compact int64
 	err = p.store.Reader().QueryRowContext(ctx, `
-		SELECT current_revision, compact_revision, coalesce(asked.id, 0), coalesce(asked.mod_revision, 0),
-			coalesce((SELECT id FROM kv WHERE key = asked.key AND mod_revision <= ? ORDER BY mod_revision DESC), 0)
-		FROM store LEFT JOIN kv AS asked ON asked.id = ?`, at, id).Scan(&current, &compact, &v.Asked, &v.Written, &v.ID)
+		SELECT current_revision, compact_revision, coalesce(asked.key, ?3), coalesce(asked.mod_revision, 0),
+			coalesce((SELECT id FROM kv WHERE key = coalesce(asked.key, ?3) AND mod_revision <= ?1
+				ORDER BY mod_revision DESC), 0)
+		FROM store LEFT JOIN kv AS asked ON asked.id = ?2`, at, id, req.URL.Query().Get("key")).
+		Scan(&current, &compact, &v.Key, &v.Written, &v.ID)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read the versions of row %d: %w", id, err)
 	case at < compact || at > current:
 		return nil, outsideHistory(at, compact, current)
-	case v.Asked == 0:
-		return nil, &problem{http.StatusNotFound, fmt.Sprintf("row %d does not exist or has been compacted", id)}
+	case v.Key == "":
+		text := fmt.Sprintf("row %d does not exist or has been compacted; select the object in the table", id)
+		return nil, &problem{http.StatusNotFound, text}
+	case v.Written == 0 && v.ID == 0:
+		return nil, &problem{http.StatusNotFound, "the object does not exist at this revision"}
 	}
 	return v, nil
 }

@@ -43,7 +43,7 @@ function recall(path) {
 }
 
 // What the panes show. Each loads for the view that show() last saw.
-const pictures = new Latest(loadRipple, show), states = new Latest(askAtRevision, takeState), versions = new Latest(askAtRevision, takeVersion);
+const pictures = new Latest(loadRipple, show), states = new Latest(askAtRevision, takeState), versions = new Latest(loadVersion, takeVersion);
 const details = new Latest(loadPanel, show), diagnoses = new Latest(loadDiagnosis, show);
 const findings = new Findings(revision => { if (revision !== state?.diagnosed) states.expire(); show(); });
 
@@ -136,8 +136,7 @@ function draw(r) {
   const tight = narrow ? width < 400 : long || step < 140, font = getComputedStyle(document.body).fontFamily;
   const marks = getComputedStyle($('#key-more')).display !== 'none'; // they are drawn only with their legend
   const writer = lane => breakable(called(lane, r)) + role(lane);
-  const title = (lane, i) => `<span class="name" style="left:${left + i * step - 6}px;--c:${hue(lane)};`
-    + `max-width:${(i < lanes.length - 1 ? step : lastLane) - 10}px">${writer(lane)}</span>`;
+  const title = (lane, i) => `<span class="name" style="left:${left + i * step - 6}px;--c:${hue(lane)}">${writer(lane)}</span>`;
   const size = l => l.summary ? 1 : l.rows.length;
   const extent = (l, text) => { // from the dot's center to the label's end
     ruler.font = `${l.news ? 400 : 560} ${l.news ? tight ? 12 : 13 : tight ? 13 : 15}px ${font}`;
@@ -162,7 +161,7 @@ function draw(r) {
     (narrow ? `<span class="by ${late(l)}" data-line="${l.i}" style="--c:${hue(l.lane)}">${writer(l.lane)}</span>` : '')
     + `<button tabindex="-1" class="chip ${l.news ? 'status' : 'make'} ${l.failing ? 'bad' : ''} ${l.summary ? 'summary' : ''} ${late(l)}" data-line="${l.i}" style="left:${(narrow ? left + lanes.length * step : l.x + radius(size(l)) + 4)}px;--c:${hue(l.lane)}"></button>`).join('');
   const chips = [...box.querySelectorAll('.chip')], writers = [...box.querySelectorAll('.by')];
-  const heads = narrow ? 0 : Math.max(30, ...[...box.querySelectorAll('.name')].map(e => e.offsetHeight)) + 4;
+  const heads = narrow ? 0 : Math.max(30, placeHeadings([...box.querySelectorAll('.name')], step, width)) + 4;
   const below = writers.map(e => e.offsetWidth > width / 3); // beside its label, such a writer would leave it no room
   writers.forEach((e, i) => e.classList.toggle('below', below[i]));
   // The longest text that has room up to the next dot of its slot, or the edge.
@@ -327,10 +326,20 @@ const TABS = { yaml: yamlTab, history: historyTab, logs: logsTab };
 const opens = () => !!(view.row || view.entry);
 const CLOSE = '<button class="close" data-close aria-label="close">×</button>';
 
+// A row can be compacted, so requests and links also name the key of its object, once that is known.
+let known = { row: 0, key: '' };
+const objectKey = () => known.row === view.row && known.key;
+function loadVersion(path) {
+  return askAtRevision(`${path}&${query({ key: objectKey() })}`);
+}
+
 // The panel shows an object, so view.row moves on to the row that the object has at the selected revision.
 function takeVersion() {
-  const { asked, id } = versions.value ?? {};
-  if (id && asked === view.row) view.row = id;
+  const { asked, id, key } = versions.value ?? {};
+  if (asked === view.row) {
+    view.row = id || asked;
+    known = { row: view.row, key };
+  }
   if (!playing) steps.amend(hash());
   show();
 }
@@ -499,10 +508,11 @@ function unloaded(command, error) {
 function nothing() {
   clearLanes();
   if (feed.imported) return;
-  write($('#title'), 'No commands yet.');
-  $('#sentence').textContent = 'Run a kubectl command to see every write it causes.';
+  const title = compacted > 0 ? `No commands since revision ${compacted + 1}` : 'No commands yet';
+  write($('#title'), `${title}.`);
+  $('#sentence').textContent = (compacted > 0 ? 'Earlier history has been compacted. ' : '') + 'Run a kubectl command to see every write it causes.';
   write($('#query'), copy('$', 'kuberow kubectl create deployment hello --image=nginx'));
-  document.title = 'kuberow: no commands yet';
+  document.title = `kuberow: ${title.toLowerCase()}`;
 }
 function tell(r, at) {
   if (drawn.ripple !== r || drawn.width !== sizes.lanes) draw(r);
@@ -520,7 +530,7 @@ function tell(r, at) {
 
 const steps = new Steps();
 function hash() {
-  const q = query({ ...view, kind: view.kind !== 'pods' && view.kind, namespace: view.namespace !== allNamespaces() && view.namespace });
+  const q = query({ ...view, key: objectKey(), kind: view.kind !== 'pods' && view.kind, namespace: view.namespace !== allNamespaces() && view.namespace });
   if (view.namespace === '' && allNamespaces()) q.set('namespace', '');
   return String(q);
 }
@@ -545,6 +555,7 @@ function read() {
     kind: q.get('kind') || 'pods', filter: q.get('filter'), page: n('page'), rows: n('rows'), sort: q.get('sort'),
     namespace: q.get('namespace') ?? allNamespaces(),
     tab: Object.hasOwn(TABS, q.get('tab')) ? q.get('tab') : null, sql: q.get('sql') });
+  if (q.get('key')) known = { row: view.row, key: q.get('key') };
   steps.arrive(hash());
 }
 

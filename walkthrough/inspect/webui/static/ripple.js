@@ -1,5 +1,6 @@
 // The geometry of a ripple: a lane for each writer, a slot for each line, and a route for each edge.
-/* exported lanesOf, assignSlots, assignTracks, assignHeights, edgePath, labelHTML, breakable, span, period */
+/* exported lanesOf, placeHeadings, assignSlots, assignTracks, assignHeights, edgePath */
+/* exported labelHTML, breakable, span, period */
 'use strict';
 
 /**
@@ -129,6 +130,25 @@ const span = ms => ms < 999.5 ? `${Math.round(ms)} ms` : ms < 60000 ? `${(ms / 1
  * @param {number} ended
  */
 const period = (began, ended) => span(began) === span(ended) ? [span(began)] : [span(began), `to ${span(ended)}`];
+
+/**
+ * Puts the lanes' headings in as many alternating rows as their longest word needs, and returns the height of all.
+ * @param {HTMLElement[]} headings
+ * @param {number} step From one lane to the next.
+ * @param {number} width Of the drawing.
+ */
+function placeHeadings(headings, step, width) {
+  const gap = 10;
+  for (const heading of headings) heading.style.maxWidth = 'min-content';
+  const needed = headings.slice(0, -1).map(heading => Math.ceil((heading.offsetWidth + 1 + gap) / step));
+  const rows = Math.min(headings.length, Math.max(1, ...needed));
+  const rooms = headings.map((heading, i) =>
+    i + rows < headings.length ? rows * step - gap : width - heading.offsetLeft);
+  headings.forEach((heading, i) => { heading.style.maxWidth = `${rooms[i]}px`; });
+  const height = Math.max(0, ...headings.map(heading => heading.offsetHeight));
+  headings.forEach((heading, i) => { heading.style.marginTop = `${i % rows * (height + 2)}px`; });
+  return rows * (height + 2) - 2;
+}
 
 /**
  * Escapes a text, and lets it wrap inside a name such as example.com/backup. A name such as PersistentVolume wraps
