@@ -30,12 +30,15 @@ func TestTeacherDecides(t *testing.T) {
 	_, log := runLab(t, 1, "grade", "shop", "class", "--decisions=class/ada/decisions.csv")
 	contains(t, log, "among the submissions")
 
-	grade := []string{"grade", "shop", "class", "--decisions=decisions.csv", "--roster=class.csv", "-ograded.csv"}
-	_, log = runLab(t, 1, grade...)
+	grade := func() (gradebook, log string) {
+		check(t, os.RemoveAll("graded.csv"))
+		_, log = runLab(t, 0, "grade", "shop", "class", "--decisions=decisions.csv", "--roster=class.csv", "-ograded.csv")
+		return readFile(t, "graded.csv"), log
+	}
+	gradebook, log := grade()
 	contains(t, log, "Added 4 rows to decisions.csv: 2 to decide", "Fill in the points in decisions.csv")
-	contains(t, log, "is withheld until you decide", "graded.csv was not written, because no score could be entered")
-	if _, err := os.Stat("graded.csv"); err == nil {
-		t.Error("a gradebook without scores was written")
+	if gradebook != roster {
+		t.Errorf("the gradebook has undecided scores:\n%s", gradebook)
 	}
 
 	edit(t, ".", "decisions.csv", "ada,essay,,of 3,,", "ada,essay,2.5,of 3,\"too\r\nshort\",")
@@ -43,8 +46,8 @@ func TestTeacherDecides(t *testing.T) {
 	written := readFile(t, "decisions.csv")
 	edit(t, "shop", "task.md", "# Shop", "# The shop")
 	writeFiles(t, map[string]string{"class/bo/README.md": "Another essay"})
-	_, log = runLab(t, 0, grade...)
-	contains(t, readFile(t, "graded.csv"), "ada,90\n", "bo,\n")
+	gradebook, log = grade()
+	contains(t, gradebook, "ada,90\n", "bo,\n")
 	contains(t, log, "row 3, bo, essay: it lapsed", "Added 2 rows")
 	if added, kept := strings.CutPrefix(readFile(t, "decisions.csv"), written); !kept || strings.Contains(added, "ada") {
 		t.Errorf("the file became:\n%s", added)

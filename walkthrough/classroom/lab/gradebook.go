@@ -67,10 +67,6 @@ func (g *Gradebook) Fill(c *Class, log io.Writer) error {
 // Enter is [Gradebook.Fill] for scores that need not come from the grader. They are out of maximum.
 func (g *Gradebook) Enter(scores []lms.Score, maximum float64, log io.Writer) error {
 	report := g.book.Fill(scores, maximum)
-	if report.Filled == 0 {
-		reportExceptions(log, report)
-		return fmt.Errorf("%s was not written, because no score could be entered", g.output)
-	}
 	filled, err := g.book.Bytes()
 	if err == nil {
 		err = writeNew(g.output, filled)
