@@ -25,7 +25,8 @@ func TestActionsNeedNoTerminal(t *testing.T) {
 			t.Errorf("%s: %q, progress (-want +got):\n%s", r.Action, reply.Text, diff)
 		}
 	}
-	guided := play.Progress{Steps: 1, Command: "kubectl get pods"}
+	const withheld = "the solution is available after the last hint"
+	guided := play.Progress{Steps: 1, Command: "kubectl get pods", NoSolution: withheld}
 	request(play.Request{Action: play.Intro}, "Well?", guided)
 	request(play.Request{Action: play.Guess, Guess: "None."}, "Type this", guided)
 	request(play.Request{Action: play.Task}, "Type this", guided)
@@ -35,7 +36,7 @@ func TestActionsNeedNoTerminal(t *testing.T) {
 		t.Errorf("the shell was closed: %+v", left)
 	}
 
-	failing := play.Progress{Step: 1, Steps: 1, Checks: []play.Condition{{Fact: "exists"}}}
+	failing := play.Progress{Step: 1, Steps: 1, Checks: []play.Condition{{Fact: "exists"}}, NoSolution: withheld}
 	request(play.Request{Action: play.Ran, Words: strings.Fields("kubectl get pods")}, "You guessed: None.", failing)
 	request(play.Request{Action: play.Guess, Guess: "Late."}, "Your turn", failing)
 	request(play.Request{Action: play.Hint}, "First.", failing)

@@ -34,8 +34,8 @@ func TestTerminalCommandQuotesNames(t *testing.T) {
 	b.until(`feed.commands.length === 1`)
 	b.do(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`go({ row: %d })`, id)))
 	const button = `document.querySelector('#row [data-copy^="kuberow at"]')`
-	b.until(button)
-	command := b.ask(button + `.dataset.copy`)
+	b.until(`window.copied = ` + button + `?.dataset.copy`) // the panel follows the timeline, which may be playing
+	command := b.ask(`window.copied`)
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", `kuberow() { printf '%s\n' "$@"; }; `+command).Output()
 	if want := "\nget\nclusterroles/" + name + "\n-o\nyaml\n"; err != nil || !strings.HasSuffix(string(out), want) {
 		t.Errorf("%s has the arguments %q: %v", command, out, err)

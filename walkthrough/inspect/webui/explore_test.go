@@ -116,7 +116,7 @@ func TestSQLAtARevisionAsCSV(t *testing.T) {
 		`SELECT '=1+1' a, -2 b, NULL c, 'x,"y"' d, x'ff' e`: `'=1+1,-2,,"x,""y""",ff` + "\n",
 		`SELECT printf('%.3000c', 'x') AS long`:             strings.Repeat("x", 3000) + "\n",
 		`SELECT name FROM secrets_row`:                      "name\nfirst\n",
-		`SELECT count(*) AS n FROM object_problems`:         "n\n0\n",
+		`SELECT count(*) AS n FROM unhealthy_pods`:          "n\n0\n",
 		`.describe clock`:                                   "now,in Unix seconds\n",
 		`SELECT verdict FROM pods`:                          ".describe pods lists its columns\n",
 		`.backup x`:                                         "SELECT * FROM start_here\n",
