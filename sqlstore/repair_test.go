@@ -34,7 +34,7 @@ func TestChangedSchema(t *testing.T) {
 		{`ALTER TABLE kv ADD COLUMN note TEXT`, "table kv was changed", tolerated},
 		{`CREATE TABLE notes (key REFERENCES LIVE)`, "has a foreign key to live", tolerated},
 		{`DROP INDEX kv_key; DROP TABLE request`, "table request is missing", rejected},
-		{`ALTER TABLE proposal DROP COLUMN error`, "table proposal has no column error", rejected},
+		{`ALTER TABLE proposal RENAME COLUMN error TO failure`, "table proposal has no column error", rejected},
 	} {
 		t.Run(test.problem, func(t *testing.T) {
 			var log bytes.Buffer

@@ -66,7 +66,7 @@ func TestScriptsKeepTheirOwnENV(t *testing.T) {
 }
 
 // Helm's help is the reference for its variables.
-func TestNoVariableRedirectsHelm(t *testing.T) {
+func TestRealToolsHaveNoVariableThatRedirectsHelm(t *testing.T) {
 	help := shell(t, []string{"PATH=" + realTools(t), "HOME=" + t.TempDir()}, "helm --help")
 	names := regexp.MustCompile(`HELM_(KUBE|DRIVER)\w*`).FindAllString(help, -1)
 	if len(names) < 10 {
