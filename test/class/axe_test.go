@@ -39,6 +39,9 @@ func (b *tab) inspect(name string) {
 	}{{"-portrait", 820, 1100}, {"-tablet", 1180, 740}, {"", 1366, 768}} {
 		b.do(chromedp.EmulateViewport(screen.width, screen.height))
 		b.await(`document.documentElement.scrollWidth <= innerWidth`, "true")
+		// The pane makes its wide blocks focusable a frame after it is resized.
+		b.await(`[...document.querySelectorAll('#text :is(pre, .scroll)')]
+			.every(block => block.scrollWidth <= block.clientWidth || block.tabIndex === 0)`, "true")
 		b.shoot(name + screen.suffix)
 		b.audit(name + screen.suffix)
 	}
