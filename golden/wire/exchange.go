@@ -81,7 +81,7 @@ func (e *Exchange) General() bool { return e.discovery() || e.Schemas() }
 // secret says whether a request is about Secrets.
 func (e *Exchange) secret() bool { return slices.Contains(strings.Split(e.Path(), "/"), "secrets") }
 
-// Stays says whether the answer is a stream that ends when somebody wants it to.
+// Stays reports whether the response is a stream that stays open until either side closes it.
 func (e *Exchange) Stays() bool {
 	_, query, _ := strings.Cut(e.URI, "?")
 	for term := range strings.SplitSeq(query, "&") {

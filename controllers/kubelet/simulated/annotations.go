@@ -148,7 +148,7 @@ func (r *Runtime) StopDelay(pod *corev1.Pod, c string) time.Duration {
 	return d
 }
 
-// ReadyDelayed says whether a kind of probe is scripted, because the container is to be ready late or not for ever.
+// ReadyDelayed reports whether a kind of probe is scripted, because the container becomes ready late or only briefly.
 func (r *Runtime) ReadyDelayed(pod *corev1.Pod, c *corev1.Container, kind string) bool {
 	if r.isNeverReady(pod, c.Name, kind) {
 		return true

@@ -122,7 +122,7 @@ var anyGenerated = strings.NewReplacer(
 	tokenVolume+`\*`, tokenVolume+`\w{5}`)
 
 // fitsLoosely allows for that format's placeholders. They went by a field's name, and not by its value's origin, so a
-// file hides some constants, and has some values that the server generates anew for each test.
+// file hides some constants, and has some values that the server generates again for each test.
 func fitsLoosely(d Difference) bool {
 	want, isText := d.want.(string)
 	switch {

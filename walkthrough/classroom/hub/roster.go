@@ -97,7 +97,7 @@ func (h *hub) storeMembers(changed []classdb.Member) error {
 			was := s.person()
 			h.update(s, func() { s.setPerson(m.Person) })
 			isLost := func(account string) bool { return account != "" && !m.SignsInAs(account) }
-			if isLost(was.Login) || isLost(was.Email) { // whoever signed in with it must not keep the terminal
+			if isLost(was.Login) || isLost(was.Email) { // its user must not keep the terminal
 				h.gate.Streams.Disconnect(s.Key)
 			}
 			continue

@@ -79,7 +79,7 @@ func TestAccountIsTakenFromAStudentWhoIsNotInTheFile(t *testing.T) {
 	c.expectBook("20", "17", "2 of 2")
 }
 
-// With single sign-on, whoever signed in as gh did the work that the class lists under Ada.
+// With single sign-on, the user gh did the work that the class lists under Ada.
 func TestWorkStaysWithTheLogin(t *testing.T) {
 	for _, wrong := range []string{swappedRoster, "Name,Email,Login\nAda,a@example.org,gh\nGrace,g@example.org,al\n"} {
 		c := newCourseWith(t, wrong)
