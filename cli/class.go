@@ -82,9 +82,7 @@ WORK is an exercise to assign. The teacher's page can assign more.
 		Example: `  kuberow class serve 1 2 repair
   kuberow class serve --schedule semester --start 2030-09-02 \
     --time-zone Europe/Berlin
-  kuberow class serve --url https://class.example.org/ ./week-3
-  kuberow class serve --bind-address 0.0.0.0 \
-    --tls-cert-file cert.pem --tls-private-key-file key.pem`,
+  kuberow class serve --url https://class.example.org/ ./week-3`,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Assign = args
 			if err := o.complete(c); err != nil {

@@ -16,8 +16,7 @@ func clock() *cobra.Command {
 		Short: "Print or advance the cluster's clock",
 		Long: `Print the cluster's time, or advance the running server's clock by a duration such as +1h or +90s.
 
-Timers fire in order while the clock advances: nodes send heartbeats, events expire and CronJobs
-run. Press Ctrl-C to stop early. The clock cannot move backward.
+Timers fire in order. Press Ctrl-C to stop early. The clock cannot move backward.
 
 Real containers and clients keep this machine's time. kubectl describe shows the age of a new
 event as <invalid>, unless you use kuberow kubectl. kubectl get uses the server's clock.`,

@@ -36,8 +36,7 @@ func clusterCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "cluster", Short: "Run several members to study Raft (for an ordinary cluster, use serve)",
 		Long: `Run a multi-member cluster on this machine. Each member is a process with its own API server and
-database, in DIR/1, DIR/2 and so on. A write is acknowledged once a majority has it on disk. The cluster stays
-available while a majority is running, even if you kill the leader.`,
+database, in DIR/1, DIR/2 and so on. The cluster stays available while a majority is running.`,
 		Example: "  kuberow cluster up 3 --data-dir members\n  kill -9 $(cat members/2/pid)\n  kuberow cluster start members/2",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {

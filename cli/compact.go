@@ -18,8 +18,7 @@ func compact() *cobra.Command {
 that caused them, are kept. A watch or list at an earlier revision then fails with 410 Gone, and
 the client must list again.
 
-kube-apiserver compacts etcd every five minutes. kuberow keeps much more history; see
-kuberow serve --retain-revisions.`,
+kuberow serve --retain-revisions sets how much is kept otherwise.`,
 		Example: `  kuberow compact
   kuberow compact 300
   kuberow kubectl get --raw '/api/v1/pods?watch=1&resourceVersion=299'`,

@@ -17,8 +17,7 @@ func controllersCommand() *cobra.Command {
 		Use: "controllers", Short: "List, stop or start the controllers of a running server",
 		Long: `List, stop or start the controllers of a running server.
 
-Stopping a controller shows what it does: without the scheduler, pods get no node; without the
-kubelet, they never start. A controller catches up when you start it again. Restarting the server
+A controller catches up when you start it again. Restarting the server
 starts all controllers.`,
 		Example: "  kuberow controllers list\n  kuberow controllers stop scheduler\n  kuberow controllers start scheduler",
 		Args:    onlySubcommands("unknown subcommand %q; use list, stop NAME or start NAME"),

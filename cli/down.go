@@ -39,8 +39,7 @@ of a data directory, down removes nothing.
 Container logs and emptyDir volumes are removed. To keep them, use kuberow stop.`,
 		Example: `  kuberow down
   kuberow down --volumes
-  kuberow down --list
-  kuberow down --cluster 3f9c01ab`,
+  kuberow down --list`,
 		Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			given := c.Flags().Changed

@@ -27,7 +27,6 @@ With --oldest-version, run COMMAND with those two variables set, and report what
 of Kubernetes lacks. The exit status is that of a failed command, 1 for a finding, and 2 if nothing was checked.`,
 		Example: `  KUBEBUILDER_ASSETS=$(kuberow envtest) go test ./...
   ` + envtest.Keep + `=/tmp/kept KUBEBUILDER_ASSETS=$(kuberow envtest) go test ./internal/controller
-  kuberow why pod/web-1 --data-dir /tmp/kept/controller-1
   kuberow envtest --oldest-version 1.32 -- go test ./...`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if c.Flags().Changed("oldest-version") || c.Flags().Changed("ignore") || c.ArgsLenAtDash() >= 0 {

@@ -37,8 +37,6 @@ EXERCISE is what was assigned:
 ` + whichExercise,
 		Example: `  kuberow lab grade repair submissions.zip --roster gradebook.csv
   kuberow lab grade repair monday/ --csv > monday.csv
-  kuberow lab grade repair monday/ada.handin
-  kuberow lab grade repair monday/ --decisions decisions.csv
   kuberow lab grade lesson-19 monday/
   kuberow lab grade ./shop shop-submissions/`,
 		Args: exactly(2, "an exercise and a file or folder of submissions"),

@@ -19,7 +19,6 @@ No controller, pod or webhook runs, and the file is not changed. FILE may be a p
 archive, as kuberow lab grade prints it. For a lab that is answered with manifests, name the lab and
 a student's folder to open the cluster in which they are graded.`,
 		Example: `  kuberow lab open ada.handin
-  kuberow lab open ada.handin -- kubectl get pods
   kuberow lab open ./shop shop-submissions/shop-ada
   kuberow lab open submissions.zip/lovelaceada_17_204_ada.handin -- kuberow history deployment/web`,
 		RunE: func(c *cobra.Command, args []string) error {

@@ -33,23 +33,12 @@ The exit status is 1 if anything differs. Everything is compared except what the
 and what differed between runs. To find that, --update runs the commands three to six times, or once on a server of
 your own. It leaves a file that passes unchanged, except to convert an older format.
 
-A command that ends in &, such as a controller, runs until the end of the file. After each command, replay waits until
-it stops writing, and compares its last write to each object. A hot loop fails the replay.
+A command that ends in &, such as a controller, runs until the end of the file.
 
-To exclude something, add one of these lines directly below its "$" command, or above the first command for the whole
-file. * matches any text, and --update keeps the lines.
-
-  ignore request POST */events
-  ignore response GET /api/v1/namespaces/*/pods
-  ignore field metadata.annotations.build
-  ignore field status in PUT */deployments/web
-  ignore output Retrying*
-  ignore order
-  ignore from shared.rules`,
+To compare less, add a line such as "ignore field metadata.annotations.build" below a command.
+kuberow docs wire-reference has the other rules.`,
 		Example: `  kuberow replay --update chart.txt
-  kuberow replay --parallel 4 --junit junit.xml recordings
-  kuberow replay --update --deterministic one operator.txt
-  kuberow replay --kubeconfig test.kubeconfig pods.txt`,
+  kuberow replay --parallel 4 --junit junit.xml recordings`,
 		Args: argCount(1, math.MaxInt, "expected at least one recording, as in: kuberow replay pods.txt"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if seed != "" && (kubeconfig != "" || server != "") {

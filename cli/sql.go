@@ -28,14 +28,12 @@ func sqlCommand() *cobra.Command {
 In the interactive shell, Tab completes names, Ctrl-C clears the line or interrupts
 the query, and .help lists example queries.
 
--o csv prints exact values, for scripts. For Excel and similar programs, use
--o spreadsheet: it is CSV in which no value can run as a formula.`,
+-o csv prints exact values. For Excel, use -o spreadsheet, in which no value
+can run as a formula.`,
 		Example: `  kuberow sql "SELECT name, ready, status FROM pods"
   kuberow sql -o csv "SELECT name, restarts, age FROM pods ORDER BY age_seconds"
-  kuberow sql -o spreadsheet "SELECT * FROM events" > events.csv
   kuberow sql < report.sql
-  kuberow sql ".describe pods"
-  kuberow sql .help`,
+  kuberow sql ".describe pods"`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return Usage("expected one query, got %d arguments; put the query in quotes", len(args))

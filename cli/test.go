@@ -31,7 +31,6 @@ quoted command line, and runs as an administrator. Each gets its own KUBECONFIG.
 ` + optest.FaultHelp() + `
 The exit status is 1 if there is a finding, and 2 if the test cannot run or injects none of the selected faults.`,
 		Example: `  kuberow test --operator bin/manager --deploy config/default -- test.sh
-  kuberow test --operator bin/manager --deploy new.yaml --upgrade-from old/manager --old-manifests old.yaml -- test.sh
   kuberow test --operator bin/manager --setup config/crd --rbac config/rbac -- test.sh
   kuberow test --operator 'python3 op.py' --only crash,stale --budget 5m -- kubectl apply -f sample.yaml
   kuberow test --operator bin/manager --only clean --golden state.yaml --update -- test.sh`,
