@@ -59,6 +59,7 @@ type Runner struct {
 	recorder *recorder
 	moved    waker // for Settled and Quiet
 	hot      statements
+	pace     pace
 	turn     chan struct{} // see connections.go
 
 	unindexed atomic.Pointer[unindexedRows] // as a view last found them
@@ -131,11 +132,13 @@ func (r *Runner) Run(ctx context.Context) error {
 func (r *Runner) feed(ctx context.Context) {
 	seen := int64(0)
 	for ctx.Err() == nil {
-		now := r.cfg.Store.Revision()
-		if now > seen {
-			seen = now
+		if r.cfg.Store.Revision() > seen {
+			time.Sleep(r.pace.wait(time.Now()))
+			seen = r.cfg.Store.Revision()
 			for _, l := range r.loops {
-				l.notify()
+				if !l.stopped.Load() { // Stop wakes a loop that it resumes
+					l.notify()
+				}
 			}
 		}
 		if err := r.cfg.Store.Wait(ctx, seen); err != nil && ctx.Err() == nil {

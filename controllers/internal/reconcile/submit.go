@@ -58,6 +58,7 @@ func (l *loop) submit(ctx context.Context, writes []Write) map[Key]failure {
 		}
 		for _, rev := range a.own {
 			l.own[rev] = true
+			l.r.pace.reacted.Store(true)
 		}
 	}
 	return failed
