@@ -25,7 +25,10 @@ the same names and meanings as in etcd. You can query cluster.db while it runs a
 		RunE: func(c *cobra.Command, _ []string) error {
 			stderr := c.ErrOrStderr()
 			config.Logger = slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
+			restoreHeapTarget := raiseHeapTarget()
+			defer restoreHeapTarget()
 			return server.RunEtcd(c.Context(), config, func(urls []string) {
+				go adjustHeapTarget(c.Context(), restoreHeapTarget)
 				database := screen.QuotePath(filepath.Join(config.DataDir, "cluster.db"))
 				fmt.Fprintf(stderr, "kuberow: ready; etcdctl --endpoints %s, sqlite3 %s\n", strings.Join(urls, ","), database)
 			})

@@ -13,8 +13,8 @@ import (
 )
 
 // By default, Go lets the heap grow to twice its live size between collections. The server raises that target while it
-// starts. Afterwards it lowers it where the room saves little time: while it allocates little, for cached JSON, which
-// the collector does not scan, and in a large heap.
+// starts, and while it is small and busy. It lowers it where the room saves little time: while it allocates little, for
+// cached JSON, which the collector does not scan, and in a large heap.
 
 const (
 	heapInterval   = time.Second
@@ -25,7 +25,8 @@ const (
 
 	minGCPercent, defaultGCPercent = 20, 100
 	quietHeadroom, busyHeadroom    = 8 << 20, 64 << 20
-	largeHeap                      = 256 << 20 // beyond this, memory counts for more than the collector's time
+	smallHeadroom, maxGCPercent    = 48 << 20, 400 // a small, busy heap would otherwise be collected many times a second
+	largeHeap                      = 256 << 20     // beyond this, memory counts for more than the collector's time
 
 	startingGCPercent = 200
 	startingTime      = 5 * time.Second
@@ -54,7 +55,11 @@ func gcPercent(live, scanned uint64, quiet bool) int {
 	if quiet && scanned <= largeHeap { // in a large cluster, heartbeats would keep the collector busy
 		headroom = quietHeadroom
 	}
-	return int(min(max(100*headroom/max(live, 1), minGCPercent), defaultGCPercent))
+	most := uint64(defaultGCPercent)
+	if !quiet {
+		most = min(max(100*smallHeadroom/max(live, 1), defaultGCPercent), maxGCPercent)
+	}
+	return int(min(max(100*headroom/max(live, 1), minGCPercent), most))
 }
 
 // adjustHeapTarget sets GOGC until ctx is done, unless the user has set it. After the start and each burst of work,

@@ -8,8 +8,8 @@ func TestGCPercent(t *testing.T) {
 		quiet               bool
 		want                int
 	}{
-		"before the first collection": {0, 0, false, 100},
-		"small and busy":              {40, 10, false, 100},
+		"before the first collection": {0, 0, false, 400},
+		"small and busy":              {24, 10, false, 200},
 		"mostly decoded objects":      {200, 250, false, 100},
 		"a large cluster":             {2048, 2500, false, 78},
 		"mostly JSON":                 {200, 100, false, 50},
