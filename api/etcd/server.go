@@ -77,6 +77,13 @@ const (
 	overhead       = 512 << 10 // what a message may have beside its request
 )
 
+const (
+	// flowWindow holds the largest request. With a fixed window, gRPC sends no ping after each request to size it.
+	flowWindow = 4 << 20
+	// streamWorkers keep their stacks between requests. Further concurrent requests get new goroutines.
+	streamWorkers = 128
+)
+
 // Server answers at any number of listeners.
 type Server struct {
 	Options
@@ -122,6 +129,7 @@ func New(ctx context.Context, o Options) (*Server, error) {
 		grpc.MaxRecvMsgSize(o.MaxRequest+overhead), grpc.MaxSendMsgSize(1<<31-1), grpc.MaxConcurrentStreams(1<<32-1),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 2 * time.Hour, Timeout: 20 * time.Second}),
+		grpc.StaticStreamWindowSize(flowWindow), grpc.StaticConnWindowSize(flowWindow), grpc.NumStreamWorkers(streamWorkers),
 		grpc.UnaryInterceptor(s.unary), grpc.StreamInterceptor(s.stream),
 	)
 	etcdserverpb.RegisterKVServer(s.grpc, &kvService{Server: s})
