@@ -68,8 +68,12 @@ func (s *Store) emptyWAL() error {
 		return nil
 	}
 	pages, _, _, err := s.checkpoint("NOOP")
-	if err != nil || pages < s.wal.full {
+	if err != nil {
 		return err
+	}
+	if pages < s.wal.full {
+		s.reserveWAL(pages)
+		return nil
 	}
 	patience := min(readerPatience*time.Duration(pages/s.wal.limit), time.Second)
 	if lockHolder(s.path, walReadLocks) != "" {
