@@ -22,6 +22,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"kuberow/internal/base/freeport"
 	"kuberow/internal/base/process"
 	"kuberow/internal/base/screen"
 	"kuberow/server"
@@ -97,7 +98,9 @@ func clusterUp() *cobra.Command {
 				return err
 			}
 			for _, m := range reopened { // the members open them anew
-				m.PeerListener.Close()
+				if _, err := freeport.HandOver(c.Context(), m.PeerListener); err != nil {
+					return err
+				}
 			}
 			var all sync.WaitGroup
 			for i, member := range members {
@@ -236,14 +239,15 @@ func runMember(ctx context.Context, dir string, flags []string, out io.Writer) e
 	if err != nil {
 		return err
 	}
-	args := append([]string{"serve", "--data-dir", dir, "--secure-port", strconv.Itoa(localmembers.LastPort(dir))}, flags...)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	port := localmembers.LastPort(ctx, dir)
+	args := append([]string{"serve", "--data-dir", dir, "--secure-port", strconv.Itoa(port)}, flags...)
 	cmd := exec.Command(self, args...)
 	said, err := cmd.StderrPipe()
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
 	member, err := process.Start(ctx, cmd, process.Options{Grace: 20 * time.Second})
 	if err != nil {
 		return fmt.Errorf("start member: %w", err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kuberow/api/etcd"
+	"kuberow/internal/base/freeport"
 	"kuberow/server/settings"
 )
 
@@ -27,7 +28,7 @@ func (e *etcdListeners) bind(ctx context.Context, life *lifecycle, urls []string
 		if err != nil {
 			return err
 		}
-		listener, err := Listen(ctx, at.Host)
+		listener, err := freeport.ForClients.Listen(ctx, at.Host)
 		if err != nil {
 			return fmt.Errorf("listen on %s: %w; choose another port with --listen-client-urls", at.Host, err)
 		}

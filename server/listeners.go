@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 
 	"kuberow/api/auth"
 	"kuberow/api/rest"
+	"kuberow/internal/base/freeport"
 	"kuberow/server/settings"
 )
 
@@ -122,7 +122,7 @@ func (l *listeners) serve(server *http.Server, listener net.Listener) {
 // listen says what to do when the port is taken.
 func listen(ctx context.Context, address string, port int, flag string) (net.Listener, error) {
 	at := net.JoinHostPort(address, strconv.Itoa(port))
-	listener, err := Listen(ctx, at)
+	listener, err := freeport.ForClients.Listen(ctx, at)
 	if err != nil {
 		return nil, fmt.Errorf(
 			"listen on %s: %w; is another cluster running? Choose another port with %s (0 picks a free port)",
@@ -134,23 +134,4 @@ func listen(ctx context.Context, address string, port int, flag string) (net.Lis
 // serveToPods serves the API on one more listener, until that is closed.
 func (l *listeners) serveToPods(listener net.Listener) {
 	_ = l.https.Serve(tls.NewListener(listener, l.https.TLSConfig))
-}
-
-// Where port 0 asks for any free one, it is one that can be had again: a member's neighbours and a kubeconfig know it while nobody listens there, until the
-// next start. What systems themselves give for port 0 is not so. It comes from the range that they also give to outgoing connections, and the neighbours go
-// on dialing: sooner or later one of their connections comes from just the port that the member wants back. These are below that range (32768 and more on
-// Linux, 49152 and more in RFC 6335, section 6) and below Kubernetes' node ports.
-const firstKept, afterKept = 20000, 30000
-
-// Listen listens on address:port.
-func Listen(ctx context.Context, at string) (net.Listener, error) {
-	var config net.ListenConfig
-	if host, port, err := net.SplitHostPort(at); err == nil && port == "0" {
-		for range 100 {
-			if l, err := config.Listen(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(firstKept+rand.IntN(afterKept-firstKept)))); err == nil {
-				return l, nil
-			}
-		}
-	}
-	return config.Listen(ctx, "tcp", at) // which also says what is wrong with the address
 }

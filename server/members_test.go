@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/internal/base/freeport"
 	"kuberow/server/settings"
 )
 
@@ -31,7 +32,7 @@ func first(t *testing.T) *Cluster {
 // invite adds a member and makes its token.
 func (c *Cluster) invite(t *testing.T, name string) (id uint64, m settings.Membership) {
 	t.Helper()
-	l, err := Listen(t.Context(), "127.0.0.1:0")
+	l, err := freeport.ForPeers.Listen(t.Context(), "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kuberow/api/auth"
+	"kuberow/internal/base/freeport"
 	"kuberow/raftlog"
 	"kuberow/raftlog/peer"
 	"kuberow/server/datadir"
@@ -71,7 +72,7 @@ func bindPeers(ctx context.Context, life *lifecycle, config *settings.Settings, 
 	}
 	p := &peerPort{listener: config.PeerListener, advertise: config.AdvertisePeerURL}
 	if p.listener == nil {
-		if p.listener, err = Listen(ctx, u.Host); err != nil {
+		if p.listener, err = freeport.ForPeers.Listen(ctx, u.Host); err != nil {
 			return nil, fmt.Errorf("listen for peers on %s: %w; choose another address with --listen-peer-urls",
 				u.Host, err)
 		}

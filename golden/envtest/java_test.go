@@ -26,6 +26,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/wait"
+
+	"kuberow/internal/base/freeport"
 )
 
 // TestMain lets the links to the test binary be the programs that they are named after.
@@ -131,10 +133,9 @@ func selfSigned(t *testing.T, name string, subject pkix.Name) tls.Certificate {
 }
 
 func freePort(t *testing.T) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := freeport.Reserve(t.Context())
 	must(t, err)
-	must(t, listener.Close())
-	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
+	return strconv.Itoa(port)
 }
 
 func awaitOK(t *testing.T, client *http.Client, url string) {

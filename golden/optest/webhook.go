@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	certutil "k8s.io/client-go/util/cert"
 
+	"kuberow/internal/base/freeport"
 	"kuberow/internal/base/podns"
-	"kuberow/server"
 )
 
 // The webhooks of --setup name a Service that leads nowhere, so they are redirected to a loopback port, as in envtest.
@@ -102,13 +102,14 @@ func (r *run) redirectWebhooks(ctx context.Context) error {
 
 // webhookEndpoint returns the operator's port, and an address of the host that leads there until ctx is done.
 func (r *run) webhookEndpoint(ctx context.Context) (port int, address string, err error) {
-	listener, err := server.Listen(ctx, "127.0.0.1:0")
+	listener, err := freeport.ForClients.Listen(ctx, "127.0.0.1:0")
 	if err != nil {
 		return 0, "", err
 	}
 	port = cmp.Or(r.WebhookPort, listener.Addr().(*net.TCPAddr).Port)
 	if r.placement != inPod {
-		return port, fmt.Sprint("127.0.0.1:", port), listener.Close()
+		_, err := freeport.HandOver(ctx, listener)
+		return port, fmt.Sprint("127.0.0.1:", port), err
 	}
 	context.AfterFunc(ctx, func() { _ = listener.Close() })
 	go podns.Forward(listener, func() (net.Conn, error) { return r.dialOperator(port) })

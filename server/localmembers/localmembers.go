@@ -19,6 +19,7 @@ import (
 
 	"kuberow/api/auth"
 	"kuberow/internal/base/atomicfile"
+	"kuberow/internal/base/freeport"
 	"kuberow/server"
 	"kuberow/server/datadir"
 	"kuberow/server/settings"
@@ -66,7 +67,7 @@ func beginToFound(ctx context.Context, dir string, count int) (initial []byte, e
 		if err := cmp.Or(datadir.CheckFinished(dir), datadir.CheckFinished(member)); err != nil {
 			return nil, err
 		}
-		l, err := server.Listen(ctx, "127.0.0.1:0")
+		l, err := freeport.ForPeers.Listen(ctx, "127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("look for a free port: %w", err)
 		}
@@ -147,9 +148,9 @@ func Reopen(ctx context.Context, dirs []string) (members []settings.Membership, 
 			return members, fmt.Errorf("read the peer URL of %s: %w", dir, err)
 		}
 		at := cmp.Or(strings.TrimPrefix(self.URL, "https://"), "127.0.0.1:0") // one that was removed has no address, and says so when it starts
-		l, err := server.Listen(ctx, at)
+		l, err := freeport.ForPeers.Listen(ctx, at)
 		if err != nil {
-			if l, err = server.Listen(ctx, "127.0.0.1:0"); err != nil {
+			if l, err = freeport.ForPeers.Listen(ctx, "127.0.0.1:0"); err != nil {
 				return members, fmt.Errorf("look for a free port: %w", err)
 			}
 			moved[self.ID] = "https://" + l.Addr().String()
@@ -191,7 +192,8 @@ func moveMembers(ctx context.Context, dirs []string, moved map[int64]string) err
 }
 
 // LastPort is the port that the API server of a directory had, so that its clients find it again; 0 for any when it is taken, or never was.
-func LastPort(dir string) int {
+// The port is reserved until ctx is done.
+func LastPort(ctx context.Context, dir string) int {
 	config, err := clientcmd.LoadFromFile(filepath.Join(dir, "kubeconfig"))
 	if err != nil {
 		return 0
@@ -199,8 +201,7 @@ func LastPort(dir string) int {
 	if c := config.Clusters[server.KubeconfigCluster]; c != nil {
 		if u, err := url.Parse(c.Server); err == nil {
 			if l, err := net.Listen("tcp", u.Host); err == nil {
-				l.Close()
-				port, _ := strconv.Atoi(u.Port())
+				port, _ := freeport.HandOver(ctx, l) // the server reports a port that is still open
 				return port
 			}
 		}

@@ -7,7 +7,6 @@ import (
 	"encoding/pem"
 	"fmt"
 	"html"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -18,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"kuberow/internal/base/freeport"
 )
 
 // Each of these is bounded by a count that is a little above the container's limit, in case that limit were missing.
@@ -145,10 +146,9 @@ func (s *student) drillSolution() (lines []string) {
 
 func TestOwnLessonAndLabOverTLS(t *testing.T) {
 	h := newHub(t, "--tls-cert-file", "cert.pem", "--tls-private-key-file", "key.pem", "./mine")
-	port, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := freeport.Reserve(t.Context())
 	check(t, err)
-	check(t, port.Close())
-	h.args = append(h.args, "--url", "https://"+port.Addr().String(), "--port", fmt.Sprint(port.Addr().(*net.TCPAddr).Port))
+	h.args = append(h.args, "--url", fmt.Sprint("https://127.0.0.1:", port), "--port", fmt.Sprint(port))
 	server := httptest.NewTLSServer(nil) // for its certificate
 	server.Close()
 	key, err := x509.MarshalPKCS8PrivateKey(server.TLS.Certificates[0].PrivateKey)

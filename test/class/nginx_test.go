@@ -13,6 +13,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"kuberow/internal/base/freeport"
 )
 
 // nginxConfig connects from an address of its own, so that the hub can tell it from the test.
@@ -28,11 +30,11 @@ func startNginx(t *testing.T, h *hub) string {
 	check(t, err)
 	server := regexp.MustCompile("proxy_http_version[^`]*").FindString(string(manual))
 	server = strings.ReplaceAll(server, "http://127.0.0.1:8000", strings.TrimSuffix(h.url, "/"))
-	port, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := freeport.Reserve(t.Context())
 	check(t, err)
-	check(t, port.Close())
+	address := fmt.Sprint("127.0.0.1:", port)
 	dir := t.TempDir()
-	check(t, os.WriteFile(filepath.Join(dir, "nginx.conf"), fmt.Appendf(nil, nginxConfig, port.Addr(), server), 0o600))
+	check(t, os.WriteFile(filepath.Join(dir, "nginx.conf"), fmt.Appendf(nil, nginxConfig, address, server), 0o600))
 	check(t, os.WriteFile(filepath.Join(dir, "users"), []byte("ada:{PLAIN}a\ntess:{PLAIN}t\n"), 0o600))
 	var log text
 	nginx := exec.CommandContext(t.Context(), "nginx", "-p", dir, "-c", "nginx.conf", "-e", "stderr")
@@ -40,10 +42,10 @@ func startNginx(t *testing.T, h *hub) string {
 	check(t, nginx.Start())
 	t.Cleanup(func() { _ = nginx.Wait() })
 	eventually(t, "nginx to listen", func() (bool, any) {
-		c, err := net.Dial("tcp", port.Addr().String())
+		c, err := net.Dial("tcp", address)
 		return err == nil && c.Close() == nil, &log
 	})
-	return port.Addr().String()
+	return address
 }
 
 func TestSingleSignOnWithNginx(t *testing.T) {

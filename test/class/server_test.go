@@ -7,16 +7,17 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 
+	"kuberow/internal/base/freeport"
 	"kuberow/test/e2e"
 )
 
@@ -67,12 +68,9 @@ func TestServerUnitIsValid(t *testing.T) {
 
 // unusedPort returns a port of the loopback interface, for a program that must know it before it starts.
 func unusedPort(t *testing.T) string {
-	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	port, err := freeport.Reserve(t.Context())
 	check(t, err)
-	check(t, listener.Close())
-	_, port, err := net.SplitHostPort(listener.Addr().String())
-	check(t, err)
-	return port
+	return strconv.Itoa(port)
 }
 
 // caddyOptions keep Caddy on the loopback interface, with its own certificate authority, which only the test trusts.

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"kuberow/internal/base/freeport"
 	"kuberow/test/upstreamtest"
 )
 
@@ -49,7 +50,9 @@ func (c *cluster) start(ctx context.Context) (time.Duration, error) {
 	if err := os.MkdirAll(filepath.Join(c.dir, dataDir), 0o700); err != nil {
 		return 0, err
 	}
-	ports, err := freePorts()
+	starting, started := context.WithCancel(ctx)
+	defer started()
+	ports, err := freePorts(starting)
 	if err != nil {
 		return 0, err
 	}
@@ -117,15 +120,14 @@ func (c *cluster) logTails() string {
 	return b.String()
 }
 
-func freePorts() (ports, error) {
+func freePorts(ctx context.Context) (ports, error) {
 	var p ports
 	for _, port := range []*string{&p.api, &p.store, &p.peer} {
-		l, err := net.Listen("tcp", loopback("0"))
+		number, err := freeport.Reserve(ctx)
 		if err != nil {
 			return p, err
 		}
-		defer l.Close() // held until all are chosen, so that they differ
-		*port = strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
+		*port = strconv.Itoa(number)
 	}
 	return p, nil
 }

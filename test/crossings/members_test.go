@@ -2,8 +2,6 @@ package crossings
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,22 +9,17 @@ import (
 	"strconv"
 	"strings"
 
+	"kuberow/internal/base/freeport"
 	"kuberow/server/feature"
 )
 
 func (r *run) hasMembers() bool { return r.has(feature.Members) }
 
-// newPeerURL picks a free port below those of outgoing connections, which could take it while its member is down.
-func (r *run) newPeerURL() (url string) {
-	r.await("a free port", func() error {
-		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 10000+rand.IntN(10000)))
-		if err != nil {
-			return err
-		}
-		url = "https://" + listener.Addr().String()
-		return listener.Close()
-	})
-	return url
+// newPeerURL reserves a port for the whole run, in which its member may be down for a while.
+func (r *run) newPeerURL() string {
+	port, err := freeport.Reserve(r.t.Context())
+	r.must(err)
+	return fmt.Sprint("https://127.0.0.1:", port)
 }
 
 type memberStatus struct {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -17,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 
+	"kuberow/internal/base/freeport"
 	"kuberow/test/upstreamtest"
 	"kuberow/walkthrough/classroom/play"
 )
@@ -79,10 +79,9 @@ func startUpstream(t *testing.T, d *play.Desk) *upstream {
 
 func unusedPorts(t *testing.T, count int) (ports []int) {
 	for range count {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		port, err := freeport.Reserve(t.Context())
 		must(t, err)
-		defer func() { must(t, l.Close()) }()
-		ports = append(ports, l.Addr().(*net.TCPAddr).Port)
+		ports = append(ports, port)
 	}
 	return ports
 }
