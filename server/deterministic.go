@@ -50,15 +50,11 @@ func seededSources(config *settings.Settings) (*sources, error) {
 	}
 	d := &draws{seed: config.Deterministic}
 	d.from(0)
-	var keys io.Reader = secretDraws{d}
-	if config.KeysFromSeed {
-		keys = d
-	}
 	fake := clocktesting.NewFakeClock(now)
 	return &sources{
 		clock: fake, random: d.suffix, uid: d.uid, fake: fake, draws: d,
 		fixed: fixed{
-			keys: keys, podKeys: d, until: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), writes: 1,
+			keys: secretDraws{d}, podKeys: d, until: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), writes: 1,
 			port: settings.Defaults().SecurePort,
 		},
 	}, nil

@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net/http"
+	"os"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -51,7 +53,8 @@ DELETE /apis/apps/v1/namespaces/default/deployments/web
 
 // The same commands give the same rows, however busy the machine is.
 func TestTheSameSeedGivesTheSameRows(t *testing.T) {
-	first := takeTour(t, "7")
+	keys := newKeys(t) // the seed does not decide them, but the rows have certificates and tokens
+	first := takeTour(t, "7", keys)
 	busy, rest := context.WithCancel(t.Context())
 	defer rest()
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -62,7 +65,7 @@ func TestTheSameSeedGivesTheSameRows(t *testing.T) {
 			}
 		}()
 	}
-	second := takeTour(t, "7")
+	second := takeTour(t, "7", keys)
 	if len(first) < 1000 {
 		t.Errorf("a tour of %d rows", len(first))
 	}
@@ -85,15 +88,31 @@ func startSeeded(t *testing.T, dir, seed string) (*server.Cluster, error) {
 	t.Helper()
 	config := server.DefaultConfig()
 	config.DataDir, config.SecurePort, config.Deterministic, config.Logger = dir, 0, seed, slog.New(slog.DiscardHandler)
-	config.KeysFromSeed = true        // so that certificates and tokens can be compared too
 	config.EventTTL = 2 * time.Minute // so that some go
 	return server.Start(t.Context(), config)
 }
 
-// takeTour gives all rows that a new cluster has after the tour.
-func takeTour(t *testing.T, seed string) []string {
+// newKeys returns the pki directory of a new cluster.
+func newKeys(t *testing.T) fs.FS {
 	t.Helper()
 	dir := t.TempDir()
+	running, err := startSeeded(t, dir, "keys")
+	if err == nil {
+		err = running.Stop()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return os.DirFS(filepath.Join(dir, "pki"))
+}
+
+// takeTour gives all rows that a new cluster has after the tour.
+func takeTour(t *testing.T, seed string, keys fs.FS) []string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(filepath.Join(dir, "pki"), keys); err != nil {
+		t.Fatal(err)
+	}
 	running, err := startSeeded(t, dir, seed)
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,6 @@ type Flags struct {
 	DataDir         string
 	Ephemeral       bool      // DataDir is a new temporary directory, which is removed with the cluster
 	Deterministic   string    // a seed: the same commands give the same rows; empty for a real run
-	KeysFromSeed    bool      // only for tests that compare certificates and tokens
 	Clock           time.Time // where the cluster's clock starts; zero continues it, or uses this machine's time
 	UnsafeNoFsync   bool      // a power cut may lose the newest writes, or the file
 	RetainRevisions int64
