@@ -79,7 +79,7 @@ func engine(t *testing.T) *Runtime {
 				t.Error(err)
 			}
 		}
-		if err := errors.Join(NewServiceProxy(r).Remove(ctx), removeNetwork(ctx, r)); err != nil {
+		if err := errors.Join(r.link.Remove(ctx), removeNetwork(ctx, r)); err != nil {
 			t.Error(err)
 		}
 		r.Close()

@@ -120,8 +120,3 @@ func (p *ServiceProxy) report(last, err error) {
 		r.Logger.Info("the agent is running again")
 	}
 }
-
-// Remove removes the agent's containers.
-func (p *ServiceProxy) Remove(ctx context.Context) error {
-	return p.runtime.link.Remove(ctx)
-}

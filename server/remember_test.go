@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jmoiron/sqlx"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -91,7 +92,7 @@ func TestCopiesOfAClusterKeepEncrypting(t *testing.T) {
 	writeFile(t, "keys", string(keyFile("aescbc")))
 	must(t, startWith(t, "data", simulatedPods+"--nodes=1 --encryption-provider-config=keys").Stop()) // no Secret yet
 	must(t, datadir.Fork(t.Context(), "data", "fork", 0))
-	must(t, datadir.SaveSnapshot(t.Context(), "data", "snapshot"))
+	must(t, datadir.SaveSnapshot(t.Context(), "data", "snapshot", addNothing))
 	must(t, datadir.RestoreSnapshot(t.Context(), "snapshot", datadir.RestoreOptions{DataDir: "restored"}))
 	must(t, os.CopyFS("copy", os.DirFS("data")))
 	for _, dir := range []string{"data", "fork", "restored", "copy"} {
@@ -278,3 +279,6 @@ func TestAForkOfRealNodesStartsBesideUnreadableObjects(t *testing.T) {
 	must(t, datadir.Fork(t.Context(), "real", "fork", 0))
 	wantSecret(t, startWith(t, "fork", ""), "in the fork", "refused")
 }
+
+// addNothing completes a snapshot that has no volumes on Docker.
+func addNothing(*sqlx.DB) error { return nil }

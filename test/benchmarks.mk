@@ -1,6 +1,6 @@
 # The benchmarks. The Makefile includes this file, so paths start at the repository's root.
 .PHONY: measure bench bench-class bench-simulated bench-nodes bench-docker bench-release bench-operator \
-	bench-build compare compare-scale compare-nodes load
+	bench-build compare compare-scale load
 
 measure: ## Run everything that the manual quotes, and write the figures into it (hours; as root); STEPS selects steps
 	go build -o bin/measure-manual ./test/measure
@@ -49,8 +49,6 @@ SCALE_BIN = $(if $(findstring etcd,$(SYSTEMS))$(findstring kine,$(SYSTEMS)),$(UP
 compare-scale: bin/kuberow $(KUBECTL) $(KWOK_PROGRAMS) ## Compare a cluster of SCALE simulated nodes with kwok; SYSTEMS=kuberow measures a restart instead
 	go run ./test/compare -scale $(SCALE) -systems $(SYSTEMS) -bin $(SCALE_BIN) \
 		-kuberow bin/kuberow -kwok bin/kwok -etcd bin/etcd -kubectl $(KUBECTL) -steady 2m
-
-compare-nodes: compare-scale ## Another name for compare-scale
 
 load: bin/kuberow bin/reference bin/etcd ## Compare the etcd API's throughput with etcd's, with one member and with three
 	bin/reference load

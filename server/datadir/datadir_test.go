@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/dbfile"
 	"kuberow/sqlstore"
@@ -123,7 +124,7 @@ func TestReadCommandsLeaveEachSchemaVersionUnchanged(t *testing.T) {
 			if query(t, forked, liveValues) != query(t, dir, liveValues) {
 				t.Error("the fork has different objects")
 			}
-			must(t, SaveSnapshot(ctx, dir, "/"+databasePath(saved)))
+			must(t, SaveSnapshot(ctx, dir, "/"+databasePath(saved), addNothing))
 			if got := query(t, saved, `PRAGMA user_version`); got != fmt.Sprint(version) {
 				t.Errorf("the snapshot has schema version %s", got)
 			}
@@ -181,7 +182,7 @@ func TestExistingFilesAreKept(t *testing.T) {
 		verify := unchanged(t, into)
 		wantError(t, Fork(ctx, from, into, 0), name+" already exists")
 		wantError(t, Copy(ctx, from, into), name+" already exists")
-		wantError(t, SaveSnapshot(ctx, from, databasePath(into)), name+" already exists")
+		wantError(t, SaveSnapshot(ctx, from, databasePath(into), addNothing), name+" already exists")
 		wantError(t, RestoreSnapshot(ctx, snapshot, RestoreOptions{DataDir: into}), "not empty")
 		verify()
 	}
@@ -211,7 +212,7 @@ func TestSnapshotUsesTheNewestMember(t *testing.T) {
 	saved := t.TempDir()
 	running(t, filepath.Join(dir, "1"), time.Now())
 	running(t, filepath.Join(dir, "2"), time.Now(), time.Now())
-	must(t, SaveSnapshot(t.Context(), dir, databasePath(saved)))
+	must(t, SaveSnapshot(t.Context(), dir, databasePath(saved), addNothing))
 	if got := query(t, saved, `SELECT count(*) FROM live`); got != "2" {
 		t.Errorf("the snapshot has %s keys, want 2", got)
 	}
@@ -255,3 +256,6 @@ func TestRestoreIncludesTheWAL(t *testing.T) {
 		t.Errorf("the restored cluster has %s keys, want 2", got)
 	}
 }
+
+// addNothing completes a snapshot that has no volumes on Docker.
+func addNothing(*sqlx.DB) error { return nil }

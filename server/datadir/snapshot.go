@@ -27,12 +27,8 @@ import (
 // kuberow snapshot: a cluster in a file (sqlstore/snapshotfile.go), and a new data directory out of it. As with etcd, the keys in pki/ are no part of it.
 
 // SaveSnapshot writes a copy of the database of dir, as it is now, to path. A server may be at work. The copy gets its name when it is whole and checked.
-func SaveSnapshot(ctx context.Context, dir, path string) error {
-	return SaveSnapshotWith(ctx, dir, path, func(*sqlx.DB) error { return nil })
-}
-
-// SaveSnapshotWith lets complete add to the copy before it is sealed.
-func SaveSnapshotWith(ctx context.Context, dir, path string, complete func(*sqlx.DB) error) error {
+// complete can add to the copy before it is sealed.
+func SaveSnapshot(ctx context.Context, dir, path string, complete func(*sqlx.DB) error) error {
 	if err := dbfile.Vacant(path); err != nil {
 		return fmt.Errorf("save snapshot: %w; choose another name", err)
 	}

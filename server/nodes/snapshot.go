@@ -24,7 +24,7 @@ import (
 // SaveSnapshot is datadir.SaveSnapshot with the volumes that the cluster has on Docker. It saves what it can, and
 // returns a line about each volume that the snapshot lacks.
 func SaveSnapshot(ctx context.Context, dir, path string, pause docker.Pauser) (unsaved []string, err error) {
-	err = datadir.SaveSnapshotWith(ctx, dir, path, func(db *sqlx.DB) error {
+	err = datadir.SaveSnapshot(ctx, dir, path, func(db *sqlx.DB) error {
 		s := &volumeSaver{db: db, pause: pause, results: map[string]error{}}
 		if err := s.saveArchives(ctx, datadir.ArchiveDir(datadir.FirstDir(dir))); err != nil {
 			return err

@@ -17,12 +17,6 @@ import (
 
 const widest = 80 // longer lines are hard to read
 
-var (
-	// Bold and Code find words between these marks.
-	Bold = regexp.MustCompile(`\*\*([^*]+)\*\*`)
-	Code = regexp.MustCompile("`([^`]+)`")
-)
-
 // Colours of Paint.
 const (
 	Strong  = "\x1b[1m"

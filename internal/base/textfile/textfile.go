@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 
 	"golang.org/x/text/encoding"
@@ -25,15 +24,6 @@ func Read(path string) ([]byte, error) {
 		return nil, err
 	}
 	return Decode(path, raw)
-}
-
-// ReadFS is Read for a file in fsys.
-func ReadFS(fsys fs.FS, name string) ([]byte, error) {
-	raw, err := fs.ReadFile(fsys, name)
-	if err != nil {
-		return nil, err
-	}
-	return Decode(name, raw)
 }
 
 // Decode decodes the contents of a file. The name appears in errors.

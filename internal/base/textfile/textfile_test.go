@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 	"testing/iotest"
 	"unicode/utf16"
 )
@@ -36,7 +35,7 @@ func TestEncodings(t *testing.T) {
 		"UTF-16LE":             encodeUTF16(binary.LittleEndian, "\uFEFF"+crlf),
 		"UTF-16BE":             encodeUTF16(binary.BigEndian, "\uFEFF"+crlf),
 	} {
-		got, err := ReadFS(fstest.MapFS{"f": {Data: []byte(raw)}}, "f")
+		got, err := Decode("f", []byte(raw))
 		if err != nil || string(got) != want {
 			t.Errorf("%s: got %q, %v", name, got, err)
 		}

@@ -9,8 +9,6 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
-
-	"kuberow/internal/base/screen"
 )
 
 func TestALessonFitsItsFormat(t *testing.T) {
@@ -97,10 +95,11 @@ func TestAWordIsIntroducedBeforeItIsUsed(t *testing.T) {
 			}
 		}
 		prose = regexp.MustCompile("(?ms)^```.*?^```$|<!--.*?-->").ReplaceAllString(prose, "")
-		for _, found := range screen.Bold.FindAllStringSubmatch(prose, -1) {
+		for _, found := range regexp.MustCompile(`\*\*([^*]+)\*\*`).FindAllStringSubmatch(prose, -1) {
 			introduced[word{Word: stem(found[1]), Lesson: l.Number}] = true
 		}
-		prose = regexp.MustCompile(`\[[^]]*]\([^)]*\)`).ReplaceAllString(screen.Code.ReplaceAllString(prose, ""), "")
+		prose = regexp.MustCompile("`[^`]+`").ReplaceAllString(prose, "")
+		prose = regexp.MustCompile(`\[[^]]*]\([^)]*\)`).ReplaceAllString(prose, "")
 		for _, w := range words {
 			use := regexp.MustCompile(`\b` + w.Word + `s?\b`)
 			if comparePositions(l, &Lesson{Number: w.Lesson}) < 0 && use.MatchString(prose) {

@@ -128,7 +128,8 @@ func TestSlowClientBlocksOnlyItsWriter(t *testing.T) {
 	if got, err := io.ReadAll(pipe.Outside(t.Context())); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("read %d of %d bytes: %v", len(got), len(data), err)
 	}
-	if exit, err := p.AwaitExit(t.Context()); err != nil || exit.Code != 0 {
-		t.Errorf("got %+v, %v", exit, err)
+	err := p.Kernel().Await(t.Context(), &p.exited, func() bool { return p.done })
+	if err != nil || p.exit.Code != 0 {
+		t.Errorf("got %+v, %v", p.exit, err)
 	}
 }

@@ -118,14 +118,6 @@ func (k *Kernel) Await(ctx context.Context, q *WaitQueue, ready func() bool) err
 	}
 }
 
-// AwaitExit waits outside the kernel for the process to end.
-func (p *Process) AwaitExit(ctx context.Context) (Exit, error) {
-	if err := p.Kernel().Await(ctx, &p.exited, func() bool { return p.done }); err != nil {
-		return Exit{}, err
-	}
-	return p.exit, nil
-}
-
 // Outside runs call in a goroutine outside the kernel and waits for it as Wait does. It is for work that takes other
 // locks, such as an API request. After an error, call is canceled but may still be running.
 func (p *Process) Outside(deadline Instant, call func(context.Context)) error {
