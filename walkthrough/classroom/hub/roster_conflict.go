@@ -32,14 +32,17 @@ type correction struct {
 // findConflicts describes the contradictions, and returns the IDs of the members whom they concern.
 func findConflicts(people []lms.Person, existing []classdb.Member) (conflicts []string, disputed map[int64]bool) {
 	disputed = map[int64]bool{}
+	file := lms.IndexPeople(people)
+	class := indexMembers(existing)
 	for _, p := range people {
-		for _, holder := range existing {
+		similar := class.Like(p)
+		for _, holder := range similar {
 			account := p.SharedAccount(holder.Person)
 			if account == "" || p.SameName(holder.Person) {
 				continue
 			}
-			isContradicted := slices.ContainsFunc(people, holder.SameName)
-			for _, m := range existing {
+			isContradicted := slices.ContainsFunc(file.Like(holder.Person), holder.SameName)
+			for _, m := range similar {
 				if !m.Removed && p.SameName(m.Person) {
 					isContradicted = true
 					disputed[m.ID] = true
@@ -94,10 +97,14 @@ func (keep anchor) correct(m classdb.Member, people []lms.Person) classdb.Member
 func (keep anchor) settle(
 	people []lms.Person, existing []classdb.Member, disputed map[int64]bool,
 ) ([]classdb.Member, error) {
+	if len(disputed) == 0 {
+		return existing, nil
+	}
 	settled := slices.Clone(existing)
+	file := lms.IndexPeople(people)
 	for i, m := range existing {
 		if disputed[m.ID] {
-			settled[i] = keep.correct(m, people)
+			settled[i] = keep.correct(m, file.Like(m.Person))
 		}
 	}
 	for i, m := range settled {
@@ -106,6 +113,7 @@ func (keep anchor) settle(
 			settled[i].Name = describe(m.Person)
 		}
 	}
+	class := indexMembers(settled)
 	for i, m := range settled {
 		if m == existing[i] {
 			continue
@@ -113,7 +121,7 @@ func (keep anchor) settle(
 		if m.Removed {
 			return nil, fmt.Errorf("it changes %s, who was removed; restore or delete them first", existing[i].Name)
 		}
-		if err := m.CheckDistinct(settled); err != nil {
+		if err := m.CheckDistinct(class.Like(m.Person)); err != nil {
 			return nil, err
 		}
 	}

@@ -78,25 +78,34 @@ func (h *hub) importRoster(roster *lms.Roster, keep anchor, preview bool) (*rost
 	return plan, h.storeMembers(changed)
 }
 
+func indexMembers(members []classdb.Member) *lms.Index[classdb.Member] {
+	return lms.NewIndex(members, func(m classdb.Member) lms.Person { return m.Person })
+}
+
 // planImport also recognizes each person by the name under which an earlier release would have imported them.
 func planImport(people []lms.Person, formerNames []string, existing []classdb.Member) (*rosterPlan, error) {
 	plan := new(rosterPlan)
 	listed := map[int64]lms.Person{} // by the ID of the member
+	file := lms.IndexPeople(people)
+	class := indexMembers(existing)
+	added := indexMembers(nil)
 	for i, p := range people {
 		former := p
 		former.Name = formerNames[i]
-		matches := matchesOf(p, existing)
+		matches := matchesOf(p, class.Like(p))
 		if len(matches) == 0 {
-			matches = matchesOf(former, existing)
+			matches = matchesOf(former, class.Like(former))
 		}
 		if len(matches) == 0 {
 			m := classdb.Member{Person: p}
-			m.Name = distinctName(p, people, existing)
-			err := cmp.Or(submission.CheckStudent(m.Name), m.CheckDistinct(existing), m.CheckDistinct(plan.Added))
+			m.Name = distinctName(p, file.Like(p), class.Like(p))
+			err := cmp.Or(submission.CheckStudent(m.Name),
+				m.CheckDistinct(class.Like(m.Person)), m.CheckDistinct(added.Like(m.Person)))
 			if err != nil {
 				return nil, err
 			}
 			plan.Added = append(plan.Added, m)
+			added.Add(m)
 			continue
 		}
 		m := matches[0]

@@ -11,11 +11,13 @@ import (
 // addedAccount is what tells namesakes apart in a roster.
 var addedAccount = lazyregexp.New(` \([^()]*\)$`)
 
+func (p Person) plainName() string { return addedAccount().ReplaceAllString(p.Name, "") }
+
 // SameName compares only the names, because an account such as bo.li may be what is wrong.
 func (p Person) SameName(other Person) bool {
 	var s student
-	s.addName(addedAccount().ReplaceAllString(p.Name, ""))
-	k := key(addedAccount().ReplaceAllString(other.Name, ""))
+	s.addName(p.plainName())
+	k := key(other.plainName())
 	return k != "" && slices.Contains(s.keys, k)
 }
 
@@ -35,7 +37,7 @@ func (p Person) Without(other Person) Person {
 
 // claimants returns everyone who has an account of a row, under the name that the roster or the submission gives them.
 func (g *Gradebook) claimants(row *student, score Score) (people []Person) {
-	for _, p := range append([]Person{score.Person}, g.roster...) {
+	for _, p := range append([]Person{score.Person}, g.roster.Like(row.person)...) {
 		if row.person.SignsInAs(p.Email) || row.person.SignsInAs(p.Login) {
 			people = append(people, p)
 		}
@@ -56,8 +58,8 @@ func (g *Gradebook) checkIdentity(row *student, score Score) error {
 		if row.person.SameName(p) {
 			continue
 		}
-		hasOwnRow := slices.ContainsFunc(g.students, func(s *student) bool { return s.person.SameName(p) })
-		if hasOwnRow || slices.ContainsFunc(g.roster, row.person.SameName) {
+		hasOwnRow := slices.ContainsFunc(g.index.Like(p), func(s *student) bool { return s.person.SameName(p) })
+		if hasOwnRow || slices.ContainsFunc(g.roster.Like(row.person), row.person.SameName) {
 			return fmt.Errorf("%s has the account %s, but the gradebook has it under another student's name: %s; "+
 				"correct whichever is wrong", strings.Trim(p.Name, " <>()"), p.Account(), row.label)
 		}

@@ -92,9 +92,10 @@ type filling struct {
 // matchEveryone finds each student's row once, so that a mismatch is reported once.
 func (f *filling) matchEveryone(columns []Column) {
 	var people []Score
+	var roster []Person
 	seen := map[Person]bool{}
 	for _, c := range columns {
-		f.roster = c.Roster
+		roster = c.Roster
 		for _, score := range c.Scores {
 			if !seen[score.Person] {
 				seen[score.Person] = true
@@ -102,6 +103,7 @@ func (f *filling) matchEveryone(columns []Column) {
 			}
 		}
 	}
+	f.roster = IndexPeople(roster)
 	f.rowOf = map[Person]*student{}
 	f.matchEach(people, &f.report.Report, func(s *student, score Score) { f.rowOf[score.Person] = s })
 }

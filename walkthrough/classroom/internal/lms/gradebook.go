@@ -19,7 +19,8 @@ type Gradebook struct {
 	roles    []role
 	layout   layout
 	students []*student
-	roster   []Person // the class, if it is known
+	index    *Index[*student]
+	roster   *Index[Person] // the class, if it is known
 	column   int
 	added    bool // the column is new
 	headless bool // see dropHeader
@@ -76,6 +77,7 @@ func read(raw []byte) (*Gradebook, error) {
 	if err != nil {
 		return nil, err
 	}
+	g.roster = IndexPeople(nil)
 	return g, g.readStudents()
 }
 
@@ -83,6 +85,7 @@ var summary = lazyregexp.New(`(?i)^(totals?|average):?$`)
 
 func (g *Gradebook) readStudents() error {
 	g.students = nil
+	g.index = NewIndex(nil, func(s *student) Person { return s.person })
 	g.layout.findFullNames(g.rows[g.firstBelowHeader():])
 	for i := g.firstBelowHeader(); i < len(g.rows); i++ {
 		switch r, s := g.rows[i], g.studentAt(i); {
@@ -96,6 +99,7 @@ func (g *Gradebook) readStudents() error {
 			return fmt.Errorf("row %d has more cells than the header; quote values that contain %q", i+1, g.separator)
 		default:
 			g.students = append(g.students, s)
+			g.index.Add(s, s.terms()...)
 		}
 	}
 	if len(g.students) == 0 {

@@ -172,18 +172,41 @@ func (g *Gradebook) readID(s *student, column int, value string) {
 	}
 }
 
-func (g *Gradebook) where(matches func(*student) bool) []*student {
-	return slices.DeleteFunc(slices.Clone(g.students), func(s *student) bool { return !matches(s) })
+// unreadableTerm finds the rows that may have any key.
+const unreadableTerm = "\uFFFD"
+
+// idTerm finds the rows with an ID in a system. No other term has a NUL.
+func idTerm(system, id string) string { return system + "\x00" + id }
+
+// systemTerm finds the rows with any ID in a system.
+func systemTerm(system string) string { return "\x00" + system }
+
+// terms returns those by which a row is found, in addition to its person's.
+func (s *student) terms() []string {
+	terms := slices.Clone(s.keys)
+	if slices.ContainsFunc(s.keys, isUnreadable) {
+		terms = append(terms, unreadableTerm)
+	}
+	for system, id := range s.ids {
+		if id != "" {
+			terms = append(terms, idTerm(system, id), systemTerm(system))
+		}
+	}
+	return terms
+}
+
+func where(rows []*student, matches func(*student) bool) []*student {
+	return slices.DeleteFunc(slices.Clone(rows), func(s *student) bool { return !matches(s) })
 }
 
 func (g *Gradebook) named(name string) []*student {
 	k := key(name)
-	return g.where(func(s *student) bool { return s.mayHave(k) })
+	return where(g.index.find(k, unreadableTerm), func(s *student) bool { return s.mayHave(k) })
 }
 
 // uploaders returns the rows that may be the uploader's, and whether the gradebook has the IDs to be sure.
 func (g *Gradebook) uploaders(u Uploader) (rows []*student, byID bool) {
-	if !slices.ContainsFunc(g.students, func(s *student) bool { return s.ids[u.System] != "" }) {
+	if g.index.byTerm[systemTerm(u.System)] == nil {
 		rows = g.named(u.Name)
 		username, name, _ := strings.Cut(u.Name, " ")
 		if len(rows) == 0 && u.System == brightspace {
@@ -199,17 +222,17 @@ func (g *Gradebook) uploaders(u Uploader) (rows []*student, byID bool) {
 	if u.System == blackboard { // the longest username that ends the ID
 		for id, more := strings.ToLower(u.ID), true; len(rows) == 0 && more; {
 			_, id, more = strings.Cut(id, "_")
-			rows = g.where(func(s *student) bool { return more && s.ids[blackboard] == id })
+			rows = g.index.find(idTerm(blackboard, id))
 		}
 		return rows, true
 	}
-	return g.where(func(s *student) bool { return s.ids[u.System] == u.ID }), true
+	return g.index.find(idTerm(u.System, u.ID)), true
 }
 
 // repositoryOf returns the outermost folder of a path that is a student's repository.
 func (g *Gradebook) repositoryOf(file string) Uploader {
 	for part := range strings.FieldsFuncSeq(file, func(r rune) bool { return r == '/' || r == '\\' }) {
-		if slices.ContainsFunc(g.students, func(s *student) bool { return s.ids[github] == part }) {
+		if g.index.byTerm[idTerm(github, part)] != nil {
 			return Uploader{System: github, Name: part, ID: part}
 		}
 	}
@@ -219,12 +242,13 @@ func (g *Gradebook) repositoryOf(file string) Uploader {
 // holdersOf returns the rows with a person's email address or login, or else with their number. Systems number
 // students differently, so a number counts only together with the name.
 func (g *Gradebook) holdersOf(p Person) []*student {
-	rows := g.where(func(s *student) bool { return s.person.SignsInAs(p.Email) || s.person.SignsInAs(p.Login) })
+	similar := g.index.Like(p)
+	rows := where(similar, func(s *student) bool { return s.person.SignsInAs(p.Email) || s.person.SignsInAs(p.Login) })
 	if len(rows) > 0 {
 		return rows
 	}
 	name := strings.TrimSuffix(p.Name, " ("+p.Account()+")") // which tells namesakes apart
-	return g.where(func(s *student) bool {
+	return where(similar, func(s *student) bool {
 		nameless := s.person.Name == s.person.Number
 		// Earlier releases imported only the first name from the columns Name and Surname.
 		firstNameOnly := s.mayHave(key(name))
@@ -251,7 +275,7 @@ func (g *Gradebook) findRow(score Score) ([]*student, error) {
 	}
 	rows := g.named(score.Student)
 	uploaders, byID := g.uploaders(score.Uploader)
-	both := g.where(func(s *student) bool { return slices.Contains(rows, s) && slices.Contains(uploaders, s) })
+	both := where(rows, func(s *student) bool { return slices.Contains(uploaders, s) })
 	switch u := score.Uploader; {
 	case len(uploaders) == 0 && byID:
 		return nil, fmt.Errorf("its uploader %s (%s ID %s) is not in the gradebook", u.Name, u.System, u.ID)

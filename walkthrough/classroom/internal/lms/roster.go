@@ -54,12 +54,17 @@ func (p Person) Account() string { return cmp.Or(p.Email, p.Login, p.Number) }
 
 // IsCalled reports whether a submission with this name would match the person's row of a gradebook.
 func (p Person) IsCalled(name string) bool {
+	return name == p.Name || key(name) != "" && slices.Contains(p.keys(), key(name))
+}
+
+// keys returns those that the person's row would have.
+func (p Person) keys() []string {
 	var s student
 	s.addName(p.Name)
 	for _, account := range []string{p.Email, p.Login, p.Number} {
 		s.addAccount(account)
 	}
-	return name == p.Name || key(name) != "" && slices.Contains(s.keys, key(name))
+	return s.keys
 }
 
 var (
@@ -205,14 +210,14 @@ func (r *Roster) People() ([]Person, error) {
 		return nil, fmt.Errorf("it lists more than %d students", maxRosterRows)
 	}
 	var people []Person
-	for i, s := range g.students {
+	for _, s := range g.students {
 		if isCanvasTestStudent(s.person) {
 			continue
 		}
 		if err := r.checkRow(s); err != nil {
 			return nil, fmt.Errorf("row %d %w", s.row+1, err)
 		}
-		if err := checkDistinct(s, g.students[:i]); err != nil {
+		if err := checkDistinct(s, g.index.Like(s.person)); err != nil {
 			return nil, err
 		}
 		people = append(people, s.person)
@@ -225,7 +230,7 @@ const maxRosterRows = 5000
 // FormerName returns the name that earlier releases imported for one of [Roster.People]. They ignored a last name
 // beside a column such as Name.
 func (r *Roster) FormerName(p Person) string {
-	for _, s := range r.g.students {
+	for _, s := range r.g.index.Like(p) {
 		column, hasName := s.sources[fieldName]
 		if s.person == p && hasName && r.g.roles[column] == fullName {
 			return cleanValue(r.g.rows[s.row], column)
@@ -279,8 +284,12 @@ func (r *Roster) checkRow(s *student) error {
 // isRejected reports whether the teacher chose other columns than this one, whose values then do not matter.
 func (r *Roster) isRejected(column int) bool { return r.hasChoice && !r.g.layout.reads(column) }
 
-func checkDistinct(s *student, earlier []*student) error {
-	for _, other := range earlier {
+// checkDistinct compares a row with the earlier ones among others.
+func checkDistinct(s *student, others []*student) error {
+	for _, other := range others {
+		if other.row >= s.row {
+			break
+		}
 		if account := s.person.SharedAccount(other.person); account != "" {
 			return fmt.Errorf("rows %d and %d both have %q; delete or correct one, or choose another column",
 				other.row+1, s.row+1, account)
