@@ -46,6 +46,9 @@ type Page struct {
 	tracer ripple.Tracer       // only saving loads rows into it
 	limits saveLimits
 
+	// lastTables is by kind, and nil unless states are being saved. Each shares most rows with the one before it.
+	lastTables map[string]renderedTable
+
 	kubeconfig string                       // for logs; "" for a class
 	summaries  *cache.Cache[int64, summary] // by kv.id
 	rendered   *cache.Cache[int64, []byte]  // table cells by kv.id

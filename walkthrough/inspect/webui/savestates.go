@@ -46,6 +46,7 @@ func (p *Page) saveStates(ctx context.Context, a *answers, found findings) (err 
 		return err
 	}
 	p.store = s.history
+	p.lastTables = map[string]renderedTable{}
 	for _, t := range s.tables { // only these states have findings
 		if err := s.save(ctx, t, a.Feed.Last); err != nil {
 			return err

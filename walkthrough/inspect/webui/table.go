@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"kuberow/sqlstore"
@@ -184,6 +185,24 @@ type rendered struct {
 	cells []any // the texts, but a duration that still grows is the Unix time that it counts from
 }
 
+// renderedTable is a result of render.
+type renderedTable struct {
+	now  int64
+	rows map[int64]rendered
+}
+
+// isCacheable reports whether a row always has the same lasting cells. A CRD's columns can change.
+func isCacheable(t tables.Table) bool { return !t.IsCustom && lastingKinds()[t.Name] }
+
+// lastingKinds saves searching a view's SQL for every table that is rendered.
+var lastingKinds = sync.OnceValue(func() map[string]bool {
+	kinds := map[string]bool{}
+	for _, t := range tables.All() {
+		kinds[t.Name] = t.Lasting()
+	}
+	return kinds
+})
+
 // render returns the rows by id, with durations as of now.
 func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, now int64) (map[int64]rendered, error) {
 	encoded, err := p.lastingCells(ctx, t, rows)
@@ -191,7 +210,12 @@ func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, n
 		return nil, fmt.Errorf("render %s: %w", t.Name, err)
 	}
 	all := make(map[int64]rendered, len(rows))
+	previous := p.lastTables[t.Name]
 	for _, kv := range rows {
+		if row, found := previous.rows[kv.ID]; found && previous.now == now {
+			all[kv.ID] = row
+			continue
+		}
 		if t.IsCustom {
 			if encoded[kv.ID], err = p.redactCells(ctx, t, kv, encoded[kv.ID]); err != nil {
 				return nil, err
@@ -204,6 +228,9 @@ func (p *Page) render(ctx context.Context, t tables.Table, rows []sqlstore.KV, n
 			values = []any{path.Base(kv.Key)}
 		}
 		all[kv.ID] = renderRow(ctx, t, values, now)
+	}
+	if p.lastTables != nil && isCacheable(t) {
+		p.lastTables[t.Name] = renderedTable{now, all}
 	}
 	return all, nil
 }
@@ -241,7 +268,6 @@ func (p *Page) lastingCells(ctx context.Context, t tables.Table, rows []sqlstore
 	if len(missing) == 0 {
 		return found, nil
 	}
-	cacheable := t.Lasting() && !t.IsCustom // a CRD's columns can change
 	var read func(ids []int64) error
 	read = func(ids []int64) error {
 		batch, err := tables.LastingCells(ctx, p.db, t, ids)
@@ -253,7 +279,7 @@ func (p *Page) lastingCells(ctx context.Context, t tables.Table, rows []sqlstore
 		}
 		for id, encoded := range batch {
 			found[id] = encoded
-			if cacheable {
+			if isCacheable(t) {
 				p.rendered.Put(id, encoded, cacheEntryBytes+len(encoded))
 			}
 		}
