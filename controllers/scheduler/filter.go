@@ -33,6 +33,7 @@ type question struct {
 	limited  []csiVolume                     // volumes that count against a node's limit
 	late     []*corev1.PersistentVolumeClaim // that get a volume when the node is known
 	alone    []types.NamespacedName          // claims that one pod may use at a time
+	disks    []disk
 	spread   []spreadCount
 	peers    *peerRules
 	local    bool // nothing but a node and its pods decides whether the pod can be there
@@ -45,7 +46,7 @@ type check func(c *cluster, q *question, n *nodeState) *verdict
 // remembered (opinion.go); those of the second look further.
 var (
 	nodeChecks    = []check{checkName, checkUnschedulable, checkTaints, checkAffinity, checkPorts, checkResources}
-	clusterChecks = []check{checkAlone, checkVolumeLimits, checkVolumes, checkVolumeZones, checkSpread, checkPeers}
+	clusterChecks = []check{checkDisks, checkAlone, checkVolumeLimits, checkVolumes, checkVolumeZones, checkSpread, checkPeers}
 )
 
 func run(checks []check, c *cluster, q *question, n *nodeState) *verdict {
@@ -126,8 +127,9 @@ func (c *cluster) ask(p *corev1.Pod) (*question, string) {
 		return nil, refused
 	}
 	q.limited = c.limitedVolumes(p)
+	q.disks = disksOf(p)
 	c.lookAround(q)
-	q.local = q.names == nil && q.peers == nil && len(q.zones)+len(q.limited) == 0 &&
+	q.local = q.names == nil && q.peers == nil && len(q.zones)+len(q.limited)+len(q.disks) == 0 &&
 		len(p.Spec.TopologySpreadConstraints)+len(q.volumes)+len(q.late)+len(q.alone) == 0
 	return q, ""
 }

@@ -179,3 +179,17 @@ func TestAlikePodsFillDifferentNodes(t *testing.T) {
 		t.Errorf("got %v, want %v: the more important q first", on, want)
 	}
 }
+
+func TestPodsShareAnInlineDiskOnlyReadOnly(t *testing.T) {
+	iscsi := func(iqn string, readOnly bool) func(*corev1.Pod) {
+		return func(p *corev1.Pod) {
+			source := corev1.VolumeSource{ISCSI: &corev1.ISCSIVolumeSource{IQN: iqn, ReadOnly: readOnly}}
+			p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: "v", VolumeSource: source})
+		}
+	}
+	v, out, _ := schedule(t, node("a"), pod("has", on("a"), iscsi("x", true)),
+		pod("writer", iscsi("x", false)), pod("reader", iscsi("x", true)), pod("other", iscsi("y", false)))
+	if got, want := placed(v, out), (places{"writer": "", "reader": "a", "other": "a"}); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -59,6 +60,8 @@ func countsFor(gr schema.GroupResource, name corev1.ResourceName) bool {
 		return podName(name)
 	case "services":
 		return name == corev1.ResourceServices || name == corev1.ResourceServicesNodePorts || name == corev1.ResourceServicesLoadBalancers
+	case "resourceclaims.resource.k8s.io":
+		return strings.HasSuffix(string(name), corev1.ResourceClaimsPerClass)
 	case "persistentvolumeclaims":
 		s := string(name)
 		if i := strings.Index(s, storageClassSuffix); i >= 0 {
@@ -80,6 +83,8 @@ func Usage(gr schema.GroupResource, o runtime.Object, now time.Time) corev1.Reso
 		addService(out, o)
 	case *corev1.PersistentVolumeClaim:
 		addClaim(out, o)
+	case *resourcev1.ResourceClaim:
+		addDevices(out, o)
 	default:
 		if gr.Group == "" && slices.Contains(aliases, gr.Resource) {
 			out[corev1.ResourceName(gr.Resource)] = one

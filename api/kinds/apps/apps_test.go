@@ -186,3 +186,13 @@ func TestScaleOfDeployment(t *testing.T) {
 		t.Errorf("got %d, %q, %v", replicas, text, err)
 	}
 }
+
+func TestDaemonSetTemplateGenerationMustBeANumber(t *testing.T) {
+	d := exampleDaemonSet()
+	d.Annotations = map[string]string{appsv1.DeprecatedTemplateGeneration: "abc"}
+	defaultDaemonSet(d)
+	daemonSets().Strategy.PrepareForCreate(new(kindtest.Cluster).Context(), d)
+	if all := validateDaemonSet(nil, d); len(all) != 1 || all[0].BadValue != "abc" {
+		t.Errorf("got %v, want an error for the annotation", all)
+	}
+}

@@ -54,7 +54,9 @@ func daemonSets() kinds.Behavior {
 		parts.PrepareStatus(r, d, old)
 		setTemplateGeneration(d, templateGeneration(old)) // a part of the spec, though it looks like an annotation
 	}
-	status.ValidateUpdate = validateDaemonSetStatus
+	status.ValidateUpdate = func(r *kinds.Context, d, old *appsv1.DaemonSet) field.ErrorList {
+		return append(validateTemplateGeneration(d), validateDaemonSetStatus(r, d, old)...)
+	}
 	status.Warnings = nil
 	status.ResetFields = []string{"spec"}
 	return kinds.Behavior{
@@ -99,7 +101,21 @@ func templateGeneration(d *appsv1.DaemonSet) int64 {
 	return n
 }
 
+// validateTemplateGeneration rejects an annotation that is not a number.
+func validateTemplateGeneration(d *appsv1.DaemonSet) field.ErrorList {
+	text, found := d.Annotations[appsv1.DeprecatedTemplateGeneration]
+	if _, err := strconv.ParseInt(text, 10, 64); !found || err == nil {
+		return nil
+	}
+	path := field.NewPath("metadata", "annotations").Key(appsv1.DeprecatedTemplateGeneration)
+	return field.ErrorList{field.Invalid(path, text, "must be an integer")}
+}
+
+// setTemplateGeneration leaves an invalid value for validation to report.
 func setTemplateGeneration(d *appsv1.DaemonSet, n int64) {
+	if validateTemplateGeneration(d) != nil {
+		return
+	}
 	if d.Annotations == nil {
 		d.Annotations = map[string]string{}
 	}

@@ -22,7 +22,7 @@ func validateDaemonSet(_ *kinds.Context, d *appsv1.DaemonSet) field.ErrorList {
 func daemonSetSpec(d *appsv1.DaemonSet) field.ErrorList {
 	s, path := &d.Spec, field.NewPath("spec")
 	template := path.Child("template")
-	all := common.LabelSelector(s.Selector, path.Child("selector"))
+	all := append(validateTemplateGeneration(d), common.LabelSelector(s.Selector, path.Child("selector"))...)
 	selector, err := metav1.LabelSelectorAsSelector(s.Selector)
 	if err == nil && !selector.Matches(labels.Set(s.Template.Labels)) {
 		all = append(all, field.Invalid(template.Child("metadata", "labels"), s.Template.Labels, "`selector` does not match template `labels`"))

@@ -22,7 +22,7 @@ const (
 
 func validateClaimStatus(r *kinds.Context, obj, old *resourcev1.ResourceClaim) field.ErrorList {
 	path, status := field.NewPath("status"), &obj.Status
-	all := adminOnlyStatus(r, obj, old)
+	all := append(adminOnlyStatus(r, obj, old), authorizeStatus(r, status, &old.Status)...)
 	all = append(all, each(status.ReservedFor, resourcev1.ResourceClaimReservedForMaxSize, path.Child("reservedFor"), validateConsumer)...)
 	devices := allocated(status.Allocation)
 	all = append(all, each(status.Devices, len(status.Devices), path.Child("devices"),

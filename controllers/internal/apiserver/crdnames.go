@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/util/webhook"
 
 	"kuberow/api/kinds/apiextensions"
 	"kuberow/controllers/internal/reconcile"
@@ -187,8 +188,14 @@ func freeShortNames(want, have []string, used sets.Set[string]) error {
 
 func inUse(name string) error { return fmt.Errorf("%q is already in use", name) }
 
-// establish says that the kind is served.
+// establish says that the kind is served, unless the CA bundle of its conversion webhook is invalid.
 func establish(d *v1.CustomResourceDefinition, at time.Time) {
+	if c := d.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil &&
+		len(webhook.ValidateCABundle(nil, c.Webhook.ClientConfig.CABundle)) > 0 {
+		apiextensions.SetCondition(d, v1.CustomResourceDefinitionCondition{
+			Type: v1.Established, Status: v1.ConditionFalse, Reason: "InvalidCABundle", Message: "The conversion webhook CABundle is invalid"}, at)
+		return
+	}
 	apiextensions.SetCondition(d, v1.CustomResourceDefinitionCondition{
 		Type: v1.Established, Status: v1.ConditionTrue, Reason: "InitialNamesAccepted", Message: "the initial names have been accepted"}, at)
 }

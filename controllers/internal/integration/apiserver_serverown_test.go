@@ -99,3 +99,18 @@ func TestKeeper(t *testing.T) {
 		e.Delete(reconcile.Services, "default", "kubernetes", "")
 	}
 }
+
+func TestInvalidCABundleKeepsACRDFromBeingEstablished(t *testing.T) {
+	e := controllertest.New(t)
+	r := e.Runner(1, apiserver.DefinitionNames())
+	crd := fixture.CRD("aaas", "aaa", "x")
+	crd.Spec.Conversion = &v1.CustomResourceConversion{Strategy: v1.WebhookConverter, Webhook: &v1.WebhookConversion{
+		ConversionReviewVersions: []string{"v1"},
+		ClientConfig:             &v1.WebhookClientConfig{URL: new("https://127.0.0.1/convert"), CABundle: []byte("\n")},
+	}}
+	e.Create(reconcile.CustomResourceDefinitions, crd)
+	fixture.Run(t, r)
+	if got := conditionsOf(e, crd.Name); got != "NamesAccepted=True NoConflicts;Established=False InvalidCABundle;" {
+		t.Errorf("conditions: %s", got)
+	}
+}
