@@ -69,6 +69,10 @@ func (a *addition) end(ctx context.Context, exit int) error {
 	if a.output.size.tooLarge() {
 		return fmt.Errorf("the command was not recorded: %w", errTooMuchOutput)
 	}
+	if abandoned().MatchString(a.output.text.String()) {
+		return errors.New("the command was not recorded, because the simulator could not run it; " +
+			"see kuberow docs simulation")
+	}
 	run := a.observer.run
 	run.End(a.output.text.String(), exit)
 	if err := a.observer.err(); err != nil {

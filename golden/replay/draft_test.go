@@ -1,10 +1,14 @@
 package replay
 
 import (
+	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kuberow/golden/wire"
 )
 
 // replayDraft returns what a replay printed, followed by its error.
@@ -37,6 +41,7 @@ func TestDraftIsRecordedAndPassesItsReplay(t *testing.T) {
 		"a stated failed cd": {"$ echo a\n$ cd none 2>/dev/null || false\n? 1\n", "? 1\n"},
 		"a failure after cd": {"$ echo a\n$ cd .. && false\n$ (cd .. && false)\n", "? 1\n$ (cd .. && false)\n? 1\n"},
 		"a quoted document":  {"$ echo \"$(cat <<END\n$ a\nEND\n)\" 'b\n ! c'\n", "| $ a b\n|  ! c\n"},
+		"a stand-in's note":  {"$ echo kuberow: a is not simulated: it runs\n", "| kuberow: a is not simulated: it runs\n"},
 		"the way back":       {"$ ls . \"$KUBEROW_TEST_DIR\"\n-- input --\n", "| input\n|\n| <dir>:\n| recording.txt\n-- input --\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -77,6 +82,7 @@ func TestDraftIsRefusedWithItsCause(t *testing.T) {
 		"not simulated":          {first + "$ " + unsimulated + "(exit 126)\n", "pass --kubeconfig"},
 		"not simulated, piped":   {first + "$ " + unsimulated + "false\n", "pass --kubeconfig"},
 		"not simulated in setup": {first + "! " + unsimulated + "(exit 126)\n", "pass --kubeconfig"},
+		"not simulated, ignored": {first + "$ " + unsimulated + "true\n", "pass --kubeconfig"},
 		"the project's file":     {first + "$ cat recording.txt\n| a\n-- input --\n", `"$KUBEROW_TEST_DIR/recording.txt"`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -90,5 +96,17 @@ func TestDraftIsRefusedWithItsCause(t *testing.T) {
 				t.Errorf("it left %q", kept)
 			}
 		})
+	}
+}
+
+func TestUnsimulatedCommandIsNotAppended(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "recording.txt")
+	words := []string{"sh", "-c", "echo kuberow: the program nsenter is not simulated"}
+	c := Command{Screen: wire.NewScreen(io.Discard, words), Config: stubServer(t), Record: path}
+	cmd := exec.CommandContext(t.Context(), words[0], words[1:]...)
+	cmd.Stdout = io.Discard
+	cmd.Stderr = io.Discard
+	if _, err := c.Run(t.Context(), cmd); err == nil || !strings.Contains(err.Error(), "could not run it") {
+		t.Errorf("got %v", err)
 	}
 }

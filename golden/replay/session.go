@@ -140,6 +140,10 @@ func (s *session) runCompared(ctx context.Context, step *recording.Step, waits *
 	}
 	s.run.End(output, exit)
 	s.shell.kept.add([]byte(output))
+	if isExpected && exit == 0 && abandoned().MatchString(output) { // a pipe or a later command has dropped the status
+		failure := commandError{step: step, output: s.run.Hide(output), advice: "\n" + programRemedy}
+		return fmt.Errorf("the command %w: %s", errCannotRun, failure.describe())
+	}
 	if isExpected {
 		return s.cluster.settleCommand(ctx)
 	}

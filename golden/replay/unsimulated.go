@@ -37,6 +37,9 @@ The ways out:
 // notSimulated matches what kubectl exec or run prints in place of a result. A recording of it would test nothing.
 var notSimulated = lazyregexp.New(`kuberow: .+ is not simulated`)
 
+// abandoned matches only that error, and not a stand-in's note, which goes on to say what it does instead.
+var abandoned = lazyregexp.New(`(?m)kuberow: .+ is not simulated\r?$`)
+
 const programRemedy = `That error is the simulator's, and a real container would not print it. The ways out:
   - use a program that is simulated; see kuberow docs simulation;
   - leave the command out;
