@@ -60,6 +60,7 @@ deployments/default/shop:
   status.updatedReplicas: 1
 secrets/default/shop:
   data.password: <varies>
+  data.password.<limit>: has at most 1 word
   data.password.<pattern>: <varies>
   metadata.ownerReferences[shop].apiVersion: example.com/v1
   metadata.ownerReferences[shop].blockOwnerDeletion: true

@@ -1,6 +1,7 @@
 package endstate
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,6 +19,7 @@ import (
 const (
 	typeRule    = ".<type>"
 	patternRule = ".<pattern>"
+	limitRule   = ".<limit>"
 	copyRule    = ".<also in>"
 )
 
@@ -40,13 +42,18 @@ func (g *Golden) addRules(ref *Reference, stage string) {
 
 // rulesFor has no pattern for a text that is not random, because the next test may lose a race in another way.
 func (v *variation) rulesFor(ignored func(string) bool) rules {
-	if !v.isRandom() {
-		if v.valueType == "" {
-			return nil
-		}
-		return rules{typeRule: v.valueType}
+	if v.valueType == "" {
+		return nil
 	}
-	all := rules{patternRule: v.publicPattern()}
+	all := rules{}
+	if v.text.Limit != "" {
+		all[limitRule] = v.text.Limit
+	}
+	if !v.isRandom() {
+		all[typeRule] = v.valueType
+		return all
+	}
+	all[patternRule] = v.publicPattern()
 	for _, c := range v.copies {
 		if !ignored(c.in.object) && !ignored(c.in.String()) {
 			setOnce(all, copyRule, c.in.String())
@@ -68,13 +75,16 @@ func (v *variation) publicPattern() string {
 // takeRules moves the rules out of the fields of a parsed object.
 func (g *Golden) takeRules(name string, parsed fields) error {
 	for _, line := range slices.Sorted(maps.Keys(parsed)) {
-		for _, suffix := range []string{typeRule, patternRule, copyRule} {
+		for _, suffix := range []string{typeRule, patternRule, limitRule, copyRule} {
 			field, found := strings.CutSuffix(line, suffix)
 			if !found {
 				continue
 			}
 			if _, isText := parsed[line].(string); !isText && parsed[line] != varies && parsed[line] != optional {
 				return fmt.Errorf("%s must be a string", line)
+			}
+			if suffix == limitRule && !varying.IsLimit(fmt.Sprint(parsed[line])) {
+				return fmt.Errorf(`%s must be a limit such as "has at most 2 words"`, line)
 			}
 			at := placeOf(name, field)
 			setOnce(g.rules, at, rules{})
@@ -133,16 +143,17 @@ func (g *Golden) brokenRules(got *Golden) (all []Difference) {
 func (e evidence) misfit(r rules) (text string) {
 	pattern, hasPattern := r[patternRule]
 	if e.isSecret() && strings.HasPrefix(pattern, hashPrefix) {
-		if slices.ContainsFunc(e.variations, func(v *variation) bool { return v.publicPattern() == pattern }) {
-			return ""
+		if !slices.ContainsFunc(e.variations, func(v *variation) bool { return v.publicPattern() == pattern }) {
+			return otherSecretText
 		}
-		return otherSecretText
+		hasPattern = false
 	}
 	for _, s := range e.samples {
 		text = typeMisfit(r[typeRule], s)
 		if text == "" && hasPattern {
 			text = e.patternMisfit(varying.Pattern(pattern), s)
 		}
+		text = cmp.Or(text, limitMisfit(r[limitRule], s))
 		if text == "" {
 			break
 		}

@@ -28,6 +28,7 @@ func TestInvalidGoldenFiles(t *testing.T) {
 	for text, want := range map[string]string{
 		"format: 4":                      "cannot read format 4",
 		"format: 2\na/x: {v.<type>: 1}":  "a/x: v.<type> must be a string",
+		"format: 3\na/x: {v.<limit>: a}": "a/x: v.<limit> must be",
 		"a/x: 1":                         "a/x: expected one line per field",
 		"a/x: {spec: {size: 1}}":         "a/x: spec has nested values",
 		"a/x: {size: 1}\na/x: {size: 2}": "a/x",
@@ -73,4 +74,23 @@ func TestGoldenFileMayLackTheGeneratedLabelsOfAJob(t *testing.T) {
 		differences := saved.Compare(got)
 		wantLines(t, differences, `jobs/default/j metadata.labels.tier: "b" instead of unset`)
 	}
+}
+
+func TestOnlyALimitRejectsMoreWords(t *testing.T) {
+	longer := goldenOf(referenceOf(t, `operator a/x {"v": "$ failed"}`))
+	for rule, want := range map[string]string{"": "", "v.<limit>: has at most 1 word": "has 2 words"} {
+		golden, err := ParseGolden([]byte("format: 3\na/x:\n  v: <varies>\n  v.<pattern>: <varies>\n  " + rule))
+		must(t, err)
+		wantMention(t, rule, golden.Compare(longer), want)
+	}
+}
+
+func TestPasswordMayGainASpace(t *testing.T) {
+	run := func(password string) *Snapshot {
+		return play(t, writeValue("configmaps/n/config", "user: app\npassword: "+password+"\n"))
+	}
+	ref := NewReference([]*Snapshot{run("k3!Vq#8zLw;2"), run("P(7m^xT1&bYe"), run("9d@Hs*4Gn,Rc")})
+	spaced := run("u5 J%f 0Za?i")
+	wantLines(t, ref.Differences(spaced))
+	wantLines(t, savedGolden(t, ref).Compare(goldenOf(NewReference([]*Snapshot{spaced}))))
 }

@@ -1,6 +1,7 @@
 package endstate
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -202,7 +203,16 @@ func (v *variation) misfit(s sample) string {
 	if v.valueType != stringType {
 		return typeMisfit(v.valueType, s)
 	}
-	return v.patternMisfit(v.text.Pattern, s)
+	return cmp.Or(v.patternMisfit(v.text.Pattern, s), limitMisfit(v.text.Limit, s))
+}
+
+// limitMisfit keeps a mask from accepting an appended error. A value of another type has a misfit of its own.
+func limitMisfit(limit string, s sample) string {
+	text, isText := s.value.(string)
+	if limit == "" || !isText || varying.HasShape(text, limit) {
+		return ""
+	}
+	return fmt.Sprintf("%s has %s, but should be a value that %s", show(s.shown), varying.Size(text), limit)
 }
 
 func typeMisfit(want string, s sample) string {

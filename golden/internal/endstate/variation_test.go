@@ -69,6 +69,7 @@ func newDatabase(seed uint64) database {
 // writes takes steps of the form s:PASSWORD for the Secret and WORKERS:PASSWORD for the file. a and b are random.
 func (d database) writes(steps string) (all []string) {
 	passwords := map[string]string{"a": d.password(), "b": d.password(), "pending": "pending"}
+	passwords["error"] = passwords["a"] + " (the generator failed, so this is a default)"
 	for step := range strings.FieldsSeq(steps) {
 		password := passwords[step[2:]]
 		if step[0] == 's' {
@@ -111,6 +112,7 @@ func TestGeneratedPasswords(t *testing.T) {
 			"empty":            {"s: 2:", "password data.v: empty", "password data.v: empty"},
 			"empty in a file":  {"s:a 2:", d.config, d.config},
 			"copies disagree":  {"s:a 2:b", "differs from that in", "differs from that in"},
+			"error appended":   {"s:error 2:error", "has at most", "has at most"},
 			"lost update":      {"s:a 1:a", d.config + " data.v: ", d.config + " data.v: "},
 			"overwritten":      {"s:a 1:a s:b 2:b", "password data.v: " + overwritten, ""},
 			"file overwritten": {"s:b 1:a 2:b", "config data.v: " + overwritten, ""},

@@ -10,6 +10,7 @@ import (
 // run, in any order, as objects with generated names have them.
 type Field struct {
 	Pattern Pattern
+	Limit   string // a result of [Limit] for the whole text
 	random  []randomHole
 }
 
@@ -22,9 +23,9 @@ type randomHole struct {
 func LearnField(runs [][]string) Field {
 	samples := slices.Concat(runs...)
 	if arePermutations(samples) {
-		return Field{Pattern: Pattern(holeFor(samples).Kind)}
+		return Field{Pattern: Pattern(holeFor(samples).Kind), Limit: Limit(samples)}
 	}
-	f := Field{Pattern: Learn(samples)}
+	f := Field{Pattern: Learn(samples), Limit: Limit(samples)}
 	_, holes := f.Pattern.Split()
 	for i := range holes {
 		values := f.valuesOf(i, runs)
@@ -36,6 +37,10 @@ func LearnField(runs [][]string) Field {
 			hole.shortest = min(hole.shortest, len(value))
 		}
 		f.random = append(f.random, hole)
+		if mayHaveSpaces(values) && f.Limit != "" {
+			longest := slices.MaxFunc(samples, func(a, b string) int { return len(a) - len(b) })
+			f.Limit = characterLimit(len(longest) + margin(hole.shortest))
+		}
 	}
 	return f
 }

@@ -24,10 +24,12 @@ func Limit(values []string) string {
 		lines = max(lines, l)
 	}
 	if mayHaveSpaces(values) {
-		return limitPrefix + count(len(values[0])+margin(len(values[0])), "character")
+		return characterLimit(len(values[0]) + margin(len(values[0])))
 	}
 	return limitPrefix + size(words, lines)
 }
+
+func characterLimit(most int) string { return limitPrefix + count(most, "character") }
 
 // mayHaveSpaces recognizes a password with random punctuation. Three of those often lack a space, and the next has one.
 func mayHaveSpaces(values []string) bool {
