@@ -113,8 +113,24 @@ func (a *attempt) resultOf(c criteria.Criterion, seen ...criteria.Observation) R
 
 // judgeSubmitted judges the criteria in a submitted cluster. doubt is the first [criteria.Outcome.Doubt].
 func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Result, doubt, err error) {
-	nowhere := func(*criteria.Object, criteria.Difference) manifests.Location { return manifests.Location{} }
 	session := criteria.NewSession(a.criteria)
+	if results, doubt, err = a.judgeInSession(ctx, db, session); err != nil {
+		return nil, nil, err
+	}
+	for session.SupposeNext() {
+		supposed, _, err := a.judgeInSession(ctx, db, session)
+		if err != nil {
+			return nil, nil, err
+		}
+		markChanged(results, supposed)
+	}
+	return a.withManual(results), doubt, nil
+}
+
+func (a *attempt) judgeInSession(
+	ctx context.Context, db *sqlx.DB, session *criteria.Session,
+) (results []Result, doubt, err error) {
+	nowhere := func(*criteria.Object, criteria.Difference) manifests.Location { return manifests.Location{} }
 	for _, c := range a.automaticCriteria() {
 		if reason, isBlocked := session.Blocked(c); isBlocked {
 			if err := session.NameClosest(ctx, db, c, a.names.Replace); err != nil {
@@ -134,7 +150,7 @@ func (a *attempt) judgeSubmitted(ctx context.Context, db *sqlx.DB) (results []Re
 		}
 		results = append(results, a.resultOf(c, seen...))
 	}
-	return a.withManual(results), doubt, nil
+	return results, doubt, nil
 }
 
 // withQuery appends the rows of grade.sql, if the lab has one, to the results of its criteria.

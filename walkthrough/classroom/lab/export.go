@@ -44,7 +44,7 @@ func (c *Class) CSV(out io.Writer) error {
 		feedback = slices.Concat(h.causes(), feedback, h.remarks(), h.gradedBy())
 		notes := slices.Concat(h.Notes, h.reviews())
 		rows = append(rows, append(row,
-			cell(h.whyNoScore()), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(notes...)))
+			cell(h.WhyNoScore()), cell(h.Copies...), cell(h.File), maximum, cell(feedback...), cell(notes...)))
 	}
 	return csv.NewWriter(out).WriteAll(rows)
 }

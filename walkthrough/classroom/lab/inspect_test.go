@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/play"
@@ -101,4 +102,9 @@ func TestOpenedSubmissionNamesACrashLoop(t *testing.T) {
 		contains(t, description, "Note: Pod default/web does not count as ready")
 		return nil
 	}))
+	l, err := lab.Open(t.Context(), "loop")
+	check(t, err)
+	handins, err := l.GradeEach(t.Context(), [][]byte{rows.packed()}, time.Minute)
+	check(t, err)
+	contains(t, strings.Join(handins[0].Unready, ""), "Pod default/web does not count as ready")
 }

@@ -190,12 +190,20 @@ func (l *Lab) results(ctx context.Context, db *sqlx.DB, begin *start, v *verdict
 		return nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
 	}
 	v.Handin.Notes = append(v.Handin.Notes, notes...)
+	v.Handin.Unready = notes
 	results, doubt, err := a.judgeSubmitted(ctx, db)
 	if err != nil {
 		return nil, err
 	}
 	v.setDoubt(doubt)
-	return a.withQuery(ctx, db, results)
+	all, err := a.withQuery(ctx, db, results)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.markHiddenRows(ctx, db, all[len(results):]); err != nil {
+		return nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
+	}
+	return all, nil
 }
 
 // checkNames rejects a cluster that was set up with other names, which grade.sql would not find.

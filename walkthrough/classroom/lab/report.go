@@ -287,7 +287,7 @@ func (h *Handin) One(out io.Writer) {
 	case h.hasScore():
 		fmt.Fprintf(out, "%s: %s of %s\n", student, formatPoints(h.Score()), plural(h.maximum(), "point"))
 	case h.withheld():
-		fmt.Fprintf(out, "%s has no score yet: %s, marked with ?\n", student, h.whyNoScore())
+		fmt.Fprintf(out, "%s has no score yet: %s, marked with ?\n", student, h.WhyNoScore())
 	default:
 		fmt.Fprintf(out, "%s is not graded: %s\n", student, plain(h.Refused, 0))
 	}

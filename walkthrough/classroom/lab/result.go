@@ -42,6 +42,7 @@ type Handin struct {
 	Uploader lms.Uploader `json:"uploader,omitzero"`
 	Copies   []string     `json:"copies,omitempty"` // the other students who submitted this cluster
 	Notes    []string     `json:"notes,omitempty"`
+	Unready  []string     `json:"unready,omitempty"` // the notes that say why a pod does not count as ready
 
 	Findings []manifests.Finding `json:"findings,omitempty"`
 	Grader   string              `json:"grader,omitempty"` // for manifests, the build and the lab's digest

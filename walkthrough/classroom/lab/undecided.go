@@ -65,10 +65,15 @@ func (h *Handin) withheld() bool {
 	return h.Override == nil && slices.ContainsFunc(h.Results, Result.undecided)
 }
 
+// BestScore returns the score if the teacher decides every open criterion in the student's favor.
+func (h *Handin) BestScore() float64 {
+	return round(h.Score() + h.sum(func(r Result) float64 { return max(0, r.open()) }))
+}
+
 func (h *Handin) hasScore() bool { return h.Override != nil || h.Results != nil && !h.withheld() }
 
-// whyNoScore is empty for a submission that has a score.
-func (h *Handin) whyNoScore() string {
+// WhyNoScore is empty for a submission that has a score.
+func (h *Handin) WhyNoScore() string {
 	if h.withheld() {
 		return fmt.Sprintf("the teacher must decide %s of %s", formatPoints(h.sum(Result.open)), plural(h.maximum(), "point"))
 	}

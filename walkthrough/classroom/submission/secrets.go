@@ -18,6 +18,8 @@ import (
 //   - It can expect only a value that the exercise gave to the student, in the given text or in a lab's setup. Such a
 //     value is no secret of the student, and stays visible.
 //   - It can compare messages with each other, so each value has a placeholder of its own.
+//
+// A value can still equal a word that the grader looks for. The grader then leaves that criterion undecided.
 func readKnown(ctx context.Context, db sqlx.QueryerContext, given []string) (*redact.Known, error) {
 	text := strings.Join(given, "\n")
 	var setup int64 // the revision of the marker, which a lab's setup creates last
@@ -32,7 +34,7 @@ func readKnown(ctx context.Context, db sqlx.QueryerContext, given []string) (*re
 			return ""
 		}
 		hidden++
-		return fmt.Sprintf("(hidden %d)", hidden)
+		return fmt.Sprintf("%s%d)", PlaceholderStart, hidden)
 	})
 }
 

@@ -42,7 +42,10 @@ func byCloseness(a, b comparison) int {
 }
 
 // A comparer compares the fields of one object.
-type comparer struct{ isSecret bool }
+type comparer struct {
+	isSecret bool
+	supposed *supposition
+}
 
 // compare takes nil for a value that is absent.
 func (c comparer) compare(want *node, s shape, got any, at fielddiff.Path) comparison {
@@ -59,9 +62,9 @@ func (c comparer) compare(want *node, s shape, got any, at fielddiff.Path) compa
 	case hasQuantifiers(want, s) && (isList || got == nil):
 		return c.compareQuantified(want, s.item(), items, at)
 	case hasOperators(want) && (s.isScalar() || s.is == anyType && !isMap):
-		ok = satisfies(got, want)
+		ok = satisfies(got, want) != c.supposed.reverses(want, s, got)
 	case want.form == scalar:
-		ok = !isMap && !isList && equal(want.value, got, s)
+		ok = !isMap && !isList && equal(want.value, got, s) != c.supposed.reverses(want, s, got)
 	case want.form == sequence && len(want.items) == 0:
 		ok = got == nil || isList && len(items) == 0
 	case want.form == sequence && isList && isOrdered(at):

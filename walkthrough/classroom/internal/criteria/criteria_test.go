@@ -116,7 +116,7 @@ func differences(t *testing.T, kind, expected, stored string) string {
 	}
 	e := parsed[0].Expect.forms[0]
 	var texts []string
-	for _, d := range (comparer{e.isSecret()}).compare(e.pattern, e.shape(nil), fields, nil).differences {
+	for _, d := range (comparer{isSecret: e.isSecret()}).compare(e.pattern, e.shape(nil), fields, nil).differences {
 		texts = append(texts, d.Text)
 	}
 	return strings.Join(texts, "; ")

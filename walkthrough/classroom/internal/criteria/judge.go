@@ -13,8 +13,9 @@ import (
 // A judge compares conditions with one state of a cluster.
 type judge struct {
 	*cluster
-	replace func(string) string // puts in the lab's names
-	named   named
+	replace  func(string) string // puts in the lab's names
+	named    named
+	supposed *supposition
 }
 
 // A search has the objects that can match some forms, or may have been meant to.
@@ -98,7 +99,7 @@ func (j judge) search(forms []*Expectation) (search, error) {
 			return s, doubt
 		}
 		e.isClusterScoped = e.isClusterScoped || d != nil && !d.namespaced
-		candidates, err := e.candidates(j.objects, d, doubt)
+		candidates, err := j.candidates(e, d, doubt)
 		if err != nil {
 			return s, err
 		}
@@ -135,8 +136,8 @@ func (e *Expectation) checkCustom(d *definition) (err error) {
 }
 
 // candidates returns the objects that can match or may have been meant to.
-func (e *Expectation) candidates(objects []*Object, d *definition, doubt error) (all []candidate, err error) {
-	for _, o := range objects {
+func (j judge) candidates(e *Expectation, d *definition, doubt error) (all []candidate, err error) {
+	for _, o := range j.objects {
 		if !e.accepts(o.Kind, o.Group) {
 			continue
 		}
@@ -152,7 +153,7 @@ func (e *Expectation) candidates(objects []*Object, d *definition, doubt error) 
 		if err != nil {
 			return nil, err
 		}
-		compared := comparer{e.isSecret()}.compare(e.patternFor(o), e.shape(d), fields, nil)
+		compared := comparer{e.isSecret(), j.supposed}.compare(e.patternFor(o), e.shape(d), fields, nil)
 		compared.distance = distance
 		all = append(all, candidate{o, compared, e, doubt})
 	}

@@ -14,6 +14,7 @@ type Session struct {
 	criteria []Criterion
 	named    named
 	cluster  *cluster // as it was last read
+	supposed supposition
 }
 
 // NewSession takes all criteria that will be judged, because later ones decide which object a criterion names.
@@ -57,7 +58,7 @@ func (s *Session) Judge(
 	if err := s.read(ctx, db); err != nil {
 		return nil, err
 	}
-	j := judge{s.cluster, replace, s.named}
+	j := judge{s.cluster, replace, s.named, &s.supposed}
 	if c.As == "" {
 		return j.condition(c.Expect)
 	}
