@@ -105,14 +105,15 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 				return nil, err
 			}
 			result := class.Handins[i]
+			whyNoScore := result.WhyNoScore()
 			if g.Overridden || g.Excused {
-				result.Refused = ""
+				whyNoScore = ""
 			}
 			rows = append(rows, slices.Concat(
 				[]string{g.Person.Name, a.grader.Name},
 				formatScore(g.Points, g.Maximum),
 				recordCells(g, a),
-				[]string{lab.Cell(result.Copies...), result.Refused, lab.Cell(result.Notes...)},
+				[]string{lab.Cell(result.Copies...), whyNoScore, lab.Cell(result.Notes...)},
 				causes,
 			))
 		}

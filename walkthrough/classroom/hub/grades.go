@@ -40,6 +40,7 @@ type feedback struct {
 	Counted     int64                 `json:"counted"` // the ID of the one that Results and Notes belong to
 	Results     []lab.Result          `json:"results"`
 	Notes       []string              `json:"notes"`
+	Unready     []string              `json:"unready"` // the notes that the student sees too
 	Changes     []classdb.ScoreChange `json:"changes"`
 }
 
@@ -57,5 +58,5 @@ func (h *hub) feedback(s *student, a *assignment) (f feedback, err error) {
 	if g.Counted.ID != 0 {
 		result, err = h.result(g.Counted)
 	}
-	return feedback{g, g.Record, g.Submissions, g.Counted.ID, result.Results, result.Notes, changes}, err
+	return feedback{g, g.Record, g.Submissions, g.Counted.ID, result.Results, result.Notes, result.Unready, changes}, err
 }

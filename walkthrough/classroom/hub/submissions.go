@@ -37,14 +37,18 @@ func (h *hub) result(one classdb.Submission) (result lab.Handin, err error) {
 func storable(result lab.Handin) (r classdb.Result, err error) {
 	r.Marks, _ = json.Marshal(result.Marks) // integers can always be encoded
 	result.Marks = nil
-	r.Points = result.Score()
-	r.Note = result.Refused
+	if r.Details, err = json.Marshal(result); err != nil {
+		return r, err
+	}
+	r.Points = result.BestScore()
+	if r.Note = result.WhyNoScore(); r.Note != "" {
+		return r, nil
+	}
 	for _, criterion := range result.Results {
 		r.Maximum += float64(criterion.Points) + criterion.Fraction
 		if !criterion.Passed && r.Note == "" {
 			r.Note = criterion.Criterion
 		}
 	}
-	r.Details, err = json.Marshal(result)
-	return r, err
+	return r, nil
 }

@@ -173,13 +173,25 @@ func (h *host) runLabChecks(ctx context.Context) (reply play.Reply) {
 	if err != nil {
 		return play.Reply{Text: err.Error()}
 	}
+	return checkReply(result)
+}
+
+func checkReply(result *lab.Handin) (reply play.Reply) {
 	reply.Text = result.Refused
+	for _, note := range result.Unready {
+		reply.Text += screen.Plain(note) + ".\n"
+	}
 	reply.Progress.Solved = result.Passed()
 	for _, c := range result.Results {
-		reply.Progress.Checks = append(reply.Progress.Checks, play.Condition{
+		check := play.Condition{
 			Fact: screen.Plain(cmp.Or(c.Title, c.Criterion)), Passed: c.Passed,
 			Seen: strings.TrimSpace(c.Seen) + "\n" + c.Hint,
-		})
+		}
+		if c.Review != "" {
+			check.Passed = false
+			check.Seen = "Undecided: " + c.Review
+		}
+		reply.Progress.Checks = append(reply.Progress.Checks, check)
 	}
 	return reply
 }

@@ -103,7 +103,7 @@ func (g *Grade) setScore(all []Submission) {
 	if g.Excused {
 		return
 	}
-	g.Points = g.Counted.Points
+	g.Points = g.Counted.score().Points
 	g.Maximum = g.Counted.Maximum
 	g.Note = g.Counted.Note
 	if g.Record.Maximum > 0 {

@@ -56,8 +56,7 @@ func storedScore(tx *sqlx.Tx, p Pair) (Score, error) {
 	if err != nil || len(all) == 0 {
 		return Score{}, err
 	}
-	counted := rule.Counts.Choose(all)
-	return Score{counted.Points, counted.Maximum}, nil
+	return rule.Counts.Choose(all).score(), nil
 }
 
 // changeScore calls write, and records its effect on the scores of the pairs, with the time, cause and author of why.

@@ -39,12 +39,24 @@ func selectSubmissions(db sqlx.Queryer, where string, args ...any) (all []Submis
 	return all, err
 }
 
+// isUndecided is true if the teacher must give the score. Points is then the most that it can be, so that a worse
+// submission does not count in its place.
+func (s Submission) isUndecided() bool { return s.Maximum == 0 && s.Points > 0 }
+
+func (s Submission) score() Score {
+	if s.isUndecided() {
+		return Score{}
+	}
+	return Score{s.Points, s.Maximum}
+}
+
 // Choose returns the submission that counts, of at least one. Collected work never lowers a score, because a student
 // may have gone on experimenting after submitting.
 func (c Counting) Choose(all []Submission) Submission {
 	chosen := all[0]
 	for _, next := range all[1:] {
-		better := chosen.Maximum == 0 || next.Maximum > 0 && next.Points > chosen.Points
+		replacesNone := chosen.Maximum == 0 && (!chosen.isUndecided() || next.Points == chosen.Points)
+		better := replacesNone || (next.Maximum > 0 || next.isUndecided()) && next.Points > chosen.Points
 		// Among failed attempts with equal points, the newest has the most useful feedback.
 		fresher := next.Maximum > 0 && next.Points == chosen.Points && chosen.Points < chosen.Maximum
 		if better || !next.Collected && (c == CountLatest || fresher) {

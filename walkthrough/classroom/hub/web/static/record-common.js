@@ -20,11 +20,12 @@ import { make } from './common.js';
  * @typedef {Score & { old: Score, at: number, cause: keyof typeof CAUSES, author: string }} Change
  * @typedef {{ id: number, receivedAt: number, collected: boolean, points: number, maximum: number,
  *   note: string }} Submission
- * @typedef {{ criterion: string, title?: string, points: number, passed: boolean, seen: string, hint?: string }} Result
+ * @typedef {{ criterion: string, title?: string, points: number, passed: boolean, seen: string, hint?: string,
+ *   review?: string }} Result
  * @typedef {Score & { startedAt: number, extendedTo: number, extraMinutes: number, comment: string,
  *   gradedBy: string }} Entry
  * @typedef {Grade & { record: Entry, submissions: Submission[] | null, counted: number, results: Result[] | null,
- *   notes: string[] | null, changes: Change[] | null }} Feedback
+ *   notes: string[] | null, unready: string[] | null, changes: Change[] | null }} Feedback
  */
 
 /**
@@ -111,11 +112,13 @@ export function describeRecovery(r, zone) {
 /** @param {Result} r */
 function criterionItem(r) {
   const worth = Number(r.points.toFixed(4));
-  const advice = [r.seen, !r.passed && r.hint].filter(Boolean).join('\n');
+  const advice = [r.review, r.seen, !r.passed && r.hint].filter(Boolean).join('\n');
+  const verdict = r.passed ? ['done', 'Passed'] : ['stuck', 'Failed'];
+  const [tint, label] = r.review ? ['help', 'Open'] : verdict;
   return make('li', {},
-    make('span', { className: `badge ${r.passed ? 'done' : 'stuck'}` }, r.passed ? 'Passed' : 'Failed'),
+    make('span', { className: `badge ${tint}` }, label),
     make('div', {}, r.title || r.criterion, make('div', { className: 'soft small' }, advice)),
-    make('span', {}, worth ? formatScore({ points: r.passed ? worth : 0, maximum: worth }) : ''));
+    make('span', {}, worth && !r.review ? formatScore({ points: r.passed ? worth : 0, maximum: worth }) : ''));
 }
 
 /**

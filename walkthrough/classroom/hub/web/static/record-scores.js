@@ -40,6 +40,7 @@ function entry(a, f, open) {
     f.record.comment && make('blockquote', {}, f.record.comment),
     f.recovery ? make('p', { className: 'small' }, describeRecovery(f.recovery)) : '',
     criteria(f),
+    ...(f.unready ?? []).map(note => make('p', { className: 'small' }, `${note}.`)),
     f.started && !a.exam ? make('p', {}, make('button', { onclick: () => saveFiles(a) }, 'Download my files')) : '');
 }
 
