@@ -23,8 +23,8 @@ bench-docker: bin/kuberow $(KUBECTL) last-release engine ## Measure pod start-up
 	$(E2E) KUBEROW_REQUIRE_DOCKER=1 KUBEROW_RELEASE=$(CURDIR)/bin/_$(RELEASED)/kuberow \
 		go test -vet=off $(ON_ENGINE) -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime 15x ./test/datapath
 
-bench-release: bin/kuberow bin/_$(RELEASED)/kuberow $(HELM) ## Compare starts, writes, prompts and idle clusters with the last release; ROUNDS repeats
-	HELM=$(CURDIR)/$(HELM) go test -vet=off -run '^$$' -bench . -benchtime $(ROUNDS)x -timeout 1h ./test/releasebench \
+bench-release: bin/kuberow bin/_$(RELEASED)/kuberow $(HELM) ## Compare every interface with the last release; options: ROUNDS, and FOCUS such as Interfaces//usual
+	HELM=$(CURDIR)/$(HELM) go test -vet=off -run '^$$' -bench '$(or $(FOCUS),.)' -benchtime $(ROUNDS)x -timeout 3h ./test/releasebench \
 		-binary $(CURDIR)/bin/kuberow -release-binary $(CURDIR)/bin/_$(RELEASED)/kuberow
 
 bench-operator: bin/kuberow bin/_$(RELEASED)/kuberow ## Compare the time of kuberow test with the last release, and in a pod

@@ -3,10 +3,6 @@
 package releasebench
 
 import (
-	"fmt"
-	"io"
-	"net/http"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -47,40 +43,4 @@ func BenchmarkManyPods(b *testing.B) {
 		}
 		return map[string]time.Duration{"pods-cpu": cpuTime(b, server.PID())}
 	})
-}
-
-// BenchmarkHistory measures the CPU time of kuberow history for an object with 10,000 versions.
-func BenchmarkHistory(b *testing.B) {
-	dirs := map[string]string{}
-	reportRatios(b, func(b *testing.B, binary string) map[string]time.Duration {
-		if dirs[binary] == "" {
-			dirs[binary] = b.TempDir()
-			whileServing(b, binary, dirs[binary], func(url string) {
-				for version := range 10000 {
-					applyTemplate(b, url, version)
-				}
-			})
-		}
-		history := exec.Command(binary, "history", "podtemplate/web", "--limit=10000", "--data-dir", dirs[binary])
-		if lines := strings.Count(mustRun(b, history), "\n"); lines < 10000 {
-			b.Fatalf("the history has only %d lines", lines)
-		}
-		return map[string]time.Duration{"history-cpu": history.ProcessState.UserTime() + history.ProcessState.SystemTime()}
-	})
-}
-
-func applyTemplate(b *testing.B, url string, version int) {
-	body := fmt.Sprintf(`{apiVersion: v1, kind: PodTemplate, metadata: {name: web},
-		template: {spec: {containers: [{name: web, image: "web:%d"}, {name: proxy, image: nginx}]}}}`, version)
-	request, err := http.NewRequest(http.MethodPatch,
-		url+"/api/v1/namespaces/default/podtemplates/web?fieldManager=test", strings.NewReader(body))
-	e2e.Must(b, err)
-	request.Header.Set("Content-Type", "application/apply-patch+yaml")
-	response, err := http.DefaultClient.Do(request)
-	e2e.Must(b, err)
-	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode > http.StatusCreated {
-		b.Fatalf("%s: %s: %v", response.Status, answer, err)
-	}
 }

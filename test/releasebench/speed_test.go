@@ -25,26 +25,35 @@ var (
 
 func BenchmarkAgainstRelease(b *testing.B) { reportRatios(b, timeOneCluster) }
 
-// reportRatios reports the times of the current binary divided by those of the last release. The two take turns, and
-// each ratio is the median of the rounds.
-func reportRatios(b *testing.B, measure func(b *testing.B, binary string) map[string]time.Duration) {
+// reportRatios reports the figures of the current binary divided by those of the last release, and returns the former.
+// The two take turns, and each result is the median of the rounds.
+func reportRatios[T time.Duration | float64](b *testing.B, measure func(*testing.B, string) map[string]T) map[string]T {
 	ratios := map[string][]float64{}
+	current := map[string][]T{}
 	binaries := []string{*releaseBinary, *currentBinary}
 	for b.Loop() {
-		times := map[string]map[string]time.Duration{}
+		figures := map[string]map[string]T{}
 		for _, binary := range binaries {
-			times[binary] = measure(b, binary)
+			figures[binary] = measure(b, binary)
 		}
-		for name, released := range times[*releaseBinary] {
-			ratios[name] = append(ratios[name], times[*currentBinary][name].Seconds()/released.Seconds())
+		for name, figure := range figures[*currentBinary] {
+			ratios[name] = append(ratios[name], float64(figure)/float64(figures[*releaseBinary][name]))
+			current[name] = append(current[name], figure)
 		}
-		b.Log("release:", times[*releaseBinary], "current:", times[*currentBinary])
+		b.Log("release:", figures[*releaseBinary], "current:", figures[*currentBinary])
 		slices.Reverse(binaries)
 	}
-	for name, values := range ratios {
-		slices.Sort(values)
-		b.ReportMetric(values[len(values)/2], name+"-ratio")
+	medians := map[string]T{}
+	for name := range ratios {
+		b.ReportMetric(median(ratios[name]), name+"-ratio")
+		medians[name] = median(current[name])
 	}
+	return medians
+}
+
+func median[T time.Duration | float64](values []T) T {
+	slices.Sort(values)
+	return values[len(values)/2]
 }
 
 func timeOneCluster(b *testing.B, binary string) map[string]time.Duration {
