@@ -128,12 +128,17 @@ func (t Table) listQuery() string {
 func (t Table) columnList(prefix string) string {
 	names := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
-		names[i] = prefix + quote(c.SQL)
-		if c.Display {
-			names[i] = prefix + c.SQL + "_display"
-		}
+		names[i] = prefix + quote(c.source())
 	}
 	return strings.Join(names, ", ")
+}
+
+// source is the column of the view that has the cell.
+func (c Column) source() string {
+	if c.Display {
+		return c.SQL + "_display"
+	}
+	return c.SQL
 }
 
 // idList is the argument of both queries.

@@ -55,10 +55,18 @@ func (t *tableWriter) renderLasting(ctx context.Context, rows []*sqlstore.KV) (m
 		return nil, nil
 	}
 	ids := make([]int64, len(rows))
+	values := make([][]byte, len(rows))
 	for i, kv := range rows {
 		ids[i] = kv.ID
+		values[i] = kv.Value
 	}
-	made, err := tables.LastingCells(ctx, t.store.TableReader(), t.table, ids)
+	var made map[int64][]byte
+	var err error
+	if len(rows) == 1 || t.mayBeEncrypted() {
+		made, err = tables.LastingCells(ctx, t.store.TableReader(), t.table, ids)
+	} else {
+		made, err = tables.SharedCells(ctx, t.store.TableReader(), t.table, ids, values)
+	}
 	if err != nil {
 		return nil, err
 	}

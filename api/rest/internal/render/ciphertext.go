@@ -5,10 +5,13 @@ import (
 	"encoding/json"
 )
 
+// mayBeEncrypted reports whether a row's Value, which has been decrypted, can differ from kv.value.
+func (t *tableWriter) mayBeEncrypted() bool { return t.res.Name == "secrets" && t.res.Group == "" }
+
 // storedAsCiphertext returns those of the rows that are Secrets in upstream's encrypted form. The views cannot read
 // them, so their cells are computed from the decrypted value.
 func (t *tableWriter) storedAsCiphertext(ctx context.Context, ids []int64) (found []int64, err error) {
-	if t.res.Name != "secrets" || t.res.Group != "" || len(ids) == 0 {
+	if !t.mayBeEncrypted() || len(ids) == 0 {
 		return nil, nil
 	}
 	list, err := json.Marshal(ids)
