@@ -286,6 +286,31 @@ func TestSharedCellsOfOtherSQL(t *testing.T) {
 	}
 }
 
+func TestSharedCellsOfIrregularJSON(t *testing.T) {
+	objects := []string{
+		``, `{}`, `[]`, `null`, `{"metadata":{"name":"a"}}x`, `{"metadata":{"name":"a",}}`,
+		`{"metadata":{"name":"a","name":"b"}}`,
+		`{"metadata":{},"metadata":{"name":"b"}}`,
+		`{"status":{"phase":"Failed","phase":"Running"}}`,
+		`{"metadata":{"n\u0061me":"a"},"status":{"ph\u0061se":"Running"}}`,
+		`{"status":{"podIPs":{"":{"ip":"a"}}}}`,
+		`{"status":{"podIPs":[{},{"ip":"a"}]}}`,
+	}
+	for _, value := range []string{
+		`""`, `"<none>"`, `"\u003cnone\u003e"`, `"a\/b"`, `"\x"`, `"\u12"`, `"\ud800"`, "\"\u2028\"", "\"\t\"",
+		`null`, `true`, `tru`, `7`, `07`, `-`, `-0`, `1.`, `1e400`, `[1,]`, `[,1]`, `{"a":[1]}`, `{"a"}`,
+	} {
+		objects = append(objects,
+			`{"spec":{"nodeName":`+value+`}}`,
+			`{"status":{"phase":`+value+`}}`,
+			`{"metadata":{"name":"a","unread":`+value+`}}`)
+	}
+	s := openStore(t)
+	pods, _ := For("", "pods")
+	ids, values := s.addRows(pods, objects)
+	compareShared(t, s, pods, ids, values)
+}
+
 // runningPods returns pods of 50 Deployments that differ in name, address, node and times. One in restartEvery has
 // restarted; none has if that is 0.
 func runningPods(t testing.TB, n, restartEvery int) (objects []string) {
