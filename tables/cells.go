@@ -6,7 +6,6 @@ package tables
 
 import (
 	"context"
-	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -29,9 +28,8 @@ func Cells(ctx context.Context, q sqlx.QueryerContext, t Table, ids []int64) (ma
 	if err != nil {
 		return nil, err
 	}
-	rows, err := q.QueryContext(ctx,
+	return collect(ctx, q, t,
 		"SELECT id, "+t.columnList("")+" FROM ("+row+") WHERE id IN (SELECT value FROM json_each(?))", list)
-	return collect(t, rows, err)
 }
 
 // maxJSONDepth is the deepest nesting that SQLite parses.
@@ -58,9 +56,8 @@ func cellsOf(ctx context.Context, q sqlx.QueryerContext, t Table, object, row, v
 	if strings.Count(value, "{")+strings.Count(value, "[") >= maxJSONDepth {
 		_ = json.Unmarshal([]byte(value), &named) // only a fallback, in case SQLite cannot parse the value
 	}
-	rows, err := q.QueryContext(ctx, "WITH kv(id, version, prev_id, key, value) AS (SELECT 0, 1, NULL, ?, ?), object AS ("+object+
+	cells, err := collect(ctx, q, t, "WITH kv(id, version, prev_id, key, value) AS (SELECT 0, 1, NULL, ?, ?), object AS ("+object+
 		") SELECT id, "+t.columnList("")+" FROM ("+row+")", named.Metadata.Name, value)
-	cells, err := collect(t, rows, err)
 	return cells[0], err
 }
 
@@ -112,8 +109,7 @@ func ListCells(ctx context.Context, q sqlx.QueryerContext, t Table, ids []int64)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := q.QueryContext(ctx, t.listQuery(), list)
-	marked, err := collect(t, rows, err)
+	marked, err := collect(ctx, q, t, t.listQuery(), list)
 	maps.Copy(cells, marked)
 	return cells, err
 }
@@ -153,8 +149,9 @@ func idList(t Table, ids []int64) (string, error) {
 	return string(list), nil
 }
 
-// collect reads the rows of either query.
-func collect(t Table, rows *sql.Rows, err error) (map[int64][]any, error) {
+// collect runs a query for an id and the cells of t.
+func collect(ctx context.Context, q sqlx.QueryerContext, t Table, query string, args ...any) (map[int64][]any, error) {
+	rows, err := q.QueryContext(ctx, query, args...)
 	if err != nil {
 		return nil, fmt.Errorf("render %s: %w", t.Name, err)
 	}

@@ -182,8 +182,7 @@ func (p *printer) directCells(pruner *pruner, object []byte) (cells [][]byte, ok
 // sharedCells returns the shared cells of each shape as JSON.
 func (p *printer) sharedCells(ctx context.Context, q sqlx.QueryerContext, shapes []string) (all [][][]byte, err error) {
 	for batch := range slices.Chunk(shapes, shapesPerQuery) {
-		rows, err := q.QueryContext(ctx, p.query, "["+strings.Join(batch, ",")+"]")
-		rendered, err := collect(p.shared, rows, err)
+		rendered, err := collect(ctx, q, p.shared, p.query, "["+strings.Join(batch, ",")+"]")
 		if err != nil {
 			return nil, err
 		}
