@@ -1,7 +1,7 @@
 package lab
 
 // Lessons and drills are submitted and graded like labs, with a receipt in place of the marker, and a rubric in place
-// of grade.sql. See [receipt.Receipt].
+// of grade.sql. See [submission.Receipt].
 
 import (
 	"context"

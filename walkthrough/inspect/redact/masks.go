@@ -11,7 +11,6 @@ import (
 
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/textmask"
-	"kuberow/internal/base/yamllimit"
 )
 
 // Masks hide what lets somebody in: the data of Secrets, issued tokens, private keys. A value that was in a Secret is
@@ -90,18 +89,6 @@ func (m *Masks) LearnCommand(words []string) {
 		}
 		if value = strings.Trim(value, `'"`); !strings.HasPrefix(value, "$") {
 			m.hide(name, value)
-		}
-	}
-}
-
-// LearnOutput remembers the Secrets that a command has printed, which it may have made itself.
-func (m *Masks) LearnOutput(output string) {
-	if strings.Contains(output, "Secret") {
-		for _, document := range strings.Split(output, "\n---\n") {
-			var printed any
-			if yamllimit.Unmarshal([]byte(document), &printed) == nil {
-				m.Learn(printed, false)
-			}
 		}
 	}
 }

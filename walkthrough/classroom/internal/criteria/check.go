@@ -61,12 +61,7 @@ func suggestField(key string, s shape) string {
 	if slices.Contains(quantifiers, key) {
 		return "; it can only stand in place of a list, or around an object, as in {count: 2, of: {kind: Pod}}"
 	}
-	for _, name := range append(slices.Sorted(maps.Keys(s.fields())), "anyOf") {
-		if typo.Is(key, name) {
-			return "; did you mean " + name + "?"
-		}
-	}
-	return ""
+	return typo.Suggest(key, append(slices.Sorted(maps.Keys(s.fields())), "anyOf"))
 }
 
 func checkScalar(n *node, s shape, at fielddiff.Path) error {
