@@ -28,39 +28,41 @@ SELECT
 FROM kv AS last
 CROSS JOIN resource AS p ON p.prefix = (
     SELECT max(prefix) FROM resource WHERE prefix < last.key AND prefix = substr(last.key, 1, length(prefix)))
+-- first is the version that the request wrote. An encrypted value is opaque, so its deletion is known only by the verb.
+CROSS JOIN kv AS first ON first.id = (
+  SELECT v.id FROM kv AS v JOIN request ON request.id = v.request_id
+  WHERE v.key = last.key AND v.mod_revision >= last.create_revision AND CASE
+    WHEN v.version = 0 THEN v.id = last.id
+    WHEN json_valid(v.value) THEN v.value ->> '$.metadata.deletionTimestamp' IS NOT NULL
+    ELSE verb = 'delete' END
+  ORDER BY v.mod_revision LIMIT 1)
+-- The versions from then on, with what holds each. They are a JSON array, because SQLite would compute a common table
+-- expression again for each use.
+CROSS JOIN json_each(json_array((
+  SELECT json_group_array(json_object('id', id, 'request', request_id, 'opaque', opaque, 'holds', json((
+    SELECT json_group_array(value) FROM (
+      SELECT value FROM json_each(v.json, '$.metadata.finalizers')
+      UNION ALL SELECT value FROM json_each(v.json, '$.spec.finalizers') WHERE p.resource = 'namespaces'
+      UNION ALL SELECT 'grace period' WHERE v.json ->> '$.metadata.deletionGracePeriodSeconds' > 0
+      UNION ALL SELECT 'unknown finalizer' WHERE opaque)))))
+  FROM (
+    SELECT id, request_id, iif(json_valid(value), value, NULL) AS json, version > 0 AND NOT json_valid(value) AS opaque
+    FROM kv WHERE key = last.key AND mod_revision >= first.mod_revision ORDER BY mod_revision) AS v))) AS terminating
 CROSS JOIN json_each((
-  WITH RECURSIVE versions AS (
-    -- An encrypted value is opaque. Its deletion is known only by the verb.
-    SELECT kv.id, kv.prev_id, kv.request_id, request.verb, iif(json_valid(kv.value), kv.value, NULL) AS json,
-      kv.version > 0 AND NOT json_valid(kv.value) AS opaque
-    FROM kv JOIN request ON request.id = kv.request_id
-    WHERE kv.key = last.key AND kv.mod_revision >= last.create_revision
-  ), requested AS (
-    SELECT * FROM versions AS v
-    WHERE v.json ->> '$.metadata.deletionTimestamp' IS NOT NULL OR opaque AND verb = 'delete'
-      OR id = last.id AND last.version = 0
-    ORDER BY id LIMIT 1
-  ), terminating AS (
-    SELECT * FROM versions WHERE id >= (SELECT id FROM requested)
-  ), holds (id, hold) AS (
-    SELECT v.id, f.value FROM terminating AS v, json_each(v.json, '$.metadata.finalizers') AS f
-    UNION SELECT v.id, f.value FROM terminating AS v, json_each(v.json, '$.spec.finalizers') AS f
-      WHERE p.resource = 'namespaces'
-    UNION SELECT id, 'grace period' FROM terminating AS v WHERE v.json ->> '$.metadata.deletionGracePeriodSeconds' > 0
-    UNION SELECT id, 'unknown finalizer' FROM terminating WHERE opaque
-  ), releases (hold, request_id) AS (
-    SELECT first.hold, (
-      SELECT request_id FROM terminating AS v
-      WHERE NOT opaque AND v.id NOT IN (SELECT id FROM holds WHERE hold = first.hold)
+  WITH RECURSIVE releases (hold, request_id) AS (
+    SELECT DISTINCT hold.value, (
+      SELECT v.value ->> '$.request' FROM json_each(terminating.value) AS v
+      WHERE NOT v.value ->> '$.opaque'
+        AND NOT EXISTS (SELECT * FROM json_each(v.value, '$.holds') WHERE value = hold.value)
         -- A request that leaves no hold also writes the tombstone.
-        AND NOT (last.version = 0 AND v.id = last.prev_id AND v.id NOT IN (SELECT id FROM holds))
-      ORDER BY v.id LIMIT 1)
-    FROM holds AS first WHERE first.id = (SELECT id FROM requested)
+        AND NOT (last.version = 0 AND v.value ->> '$.id' = last.prev_id AND v.value -> '$.holds' = '[]')
+      LIMIT 1)
+    FROM json_each(terminating.value, '$[0].holds') AS hold
   ), chain (stage, hold, step, key, request_id) AS (
     -- A pod is deleted again to end its grace period, so without the previous version, the verb proves nothing.
     SELECT 'requested', NULL, 0, last.key,
-      iif(prev_id IN (SELECT id FROM versions) OR verb = 'delete' AND p.resource <> 'pods', request_id, NULL)
-    FROM requested
+      iif(EXISTS (SELECT * FROM kv WHERE id = first.prev_id) OR verb = 'delete' AND p.resource <> 'pods', id, NULL)
+    FROM request WHERE id = first.request_id
     UNION ALL
     SELECT iif(request_id IS NULL, 'held', 'released'), hold, 0, last.key, request_id FROM releases
     UNION ALL
@@ -68,11 +70,13 @@ CROSS JOIN json_each((
     FROM chain JOIN request AS effect ON effect.id = chain.request_id
       JOIN request AS cause ON cause.revision = effect.cause_revision
     WHERE effect.cause_revision < effect.revision
-      AND (stage = 'requested' OR effect.id <> (SELECT request_id FROM requested))
+      AND (stage = 'requested' OR effect.id <> first.request_id)
   )
   SELECT json_group_array(json_object('stage', stage, 'hold', hold, 'step', step, 'key', key, 'request', request_id))
   FROM (SELECT * FROM chain ORDER BY hold, step)
 )) AS step
 LEFT JOIN request AS r ON r.id = step.value ->> '$.request'
-WHERE last.mod_revision = (SELECT max(mod_revision) FROM kv WHERE key = last.key)
-  AND iif(json_valid(last.value), last.value ->> '$.metadata.deletionTimestamp' IS NOT NULL, 1);
+-- The order of these tests keeps SQLite from parsing the older versions.
+WHERE CASE WHEN last.mod_revision < (SELECT max(mod_revision) FROM kv WHERE key = last.key) THEN 0
+  WHEN json_valid(last.value) THEN last.value ->> '$.metadata.deletionTimestamp' IS NOT NULL
+  ELSE 1 END;
