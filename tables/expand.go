@@ -200,6 +200,21 @@ var macros = map[string]macro{
 	// {{labelled}}: the rows of the pods in the namespace of s that have the label m.
 	"labelled": {0, "label WHERE name = m.key AND value = m.value AND {{within key; pods; s.namespace}}"},
 
+	// {{candidates SELECTOR}}: a table whose values are the keys of the pods in the namespace of s that have the
+	// selector's rarest label, or without matchLabels of all its pods. Counting stops at 100, so that a label that every
+	// pod has is not read to its end for each selector.
+	"candidates": {1, `json_each((
+  SELECT iif(min((SELECT count(*) FROM (SELECT 1 FROM {{labelled}} LIMIT 100))) IS NULL,
+    (SELECT json_group_array(key) FROM live WHERE {{within key; pods; s.namespace}}),
+    (SELECT json_group_array(key) FROM {{labelled}}))
+  FROM json_each(%1, '$.matchLabels') AS m))`},
+
+	// {{isolated DIRECTION}}: the keys of the pods that a NetworkPolicy selects for Ingress or for Egress.
+	// selector_matches would add more tables to a statement, and SQLite limits them.
+	"isolated": {1, `(SELECT p.value FROM all_objects AS s, {{candidates s.json -> '$.spec.podSelector'}} AS p
+      WHERE s.key GLOB '/registry/networkpolicies/*' AND s.json -> '$.spec.policyTypes' LIKE '%%1%'
+        AND {{matches p.value; s.json -> '$.spec.podSelector'}})`},
+
 	// {{probe KIND}}: the handler of a probe of the container c, which is its only field that is an object.
 	"probe": {1, "(SELECT key FROM json_each(c.value -> '$.%1Probe') WHERE type = 'object')"},
 

@@ -46,18 +46,27 @@ SELECT a.namespace AS from_namespace, -- the client's namespace
   a.pod AS from_pod, -- the pod that opens the connection
   b.namespace AS to_namespace, -- the server's namespace
   b.pod AS to_pod, -- the pod that accepts the connection
-  iif(value IS NULL, NULL, value ->> '$[0]' IS NOT NULL)
-    AS allowed, -- 1 if the policies allow at least one port; NULL if an import lacks what decides it
-  value ->> '$[0]' AS ports, -- all, or a list such as 80/TCP,8000-8100/TCP; NULL for none, or if unknown
-  value ->> '$[1]' AS blocked_by, -- egress or ingress: the first check that leaves no port; NULL unless blocked
-  coalesce(value ->> '$[2]', a.egress_policies)
+  verdict.value AS allowed, -- 1 if the policies allow at least one port; NULL if an import lacks what decides it
+  result.value ->> '$[0]' AS ports, -- all, or a list such as 80/TCP,8000-8100/TCP; NULL for none, or if unknown
+  result.value ->> '$[1]' AS blocked_by, -- egress or ingress: the first check that leaves no port; NULL unless blocked
+  coalesce(result.value ->> '$[2]', a.egress_policies)
     AS egress_policy, -- the client's policies that allow it, or if it is blocked, all that isolate the client
-  coalesce(value ->> '$[3]', b.ingress_policies)
+  coalesce(result.value ->> '$[3]', b.ingress_policies)
     AS ingress_policy, -- the server's policies that allow it, or if it is blocked, all that isolate the server
   a.key AS from_key, -- the client's key, which is faster to filter by than its name
   b.key AS to_key -- the server's key
 FROM (SELECT json_group_array(scope) AS scopes FROM known_scopes WHERE scope = '*' OR scope GLOB 'NetworkPolicy.net*')
-CROSS JOIN policy_pods AS a, policy_pods AS b, json_each(json_array((
+-- The outer loop tries each verdict that is possible in this cluster, so that a condition on allowed skips the others.
+CROSS JOIN json_each(CASE
+  WHEN NOT instr(scopes, '*') THEN '[1, 0, null]'
+  WHEN NOT EXISTS (SELECT * FROM live WHERE key GLOB '/registry/networkpolicies/*') THEN '[1]'
+  -- These are the other reasons for a guess below.
+  WHEN EXISTS (SELECT * FROM label WHERE name = 'kuberow.dev/placeholder') THEN '[1, 0, null]'
+  WHEN EXISTS (SELECT * FROM all_objects WHERE key GLOB '/registry/networkpolicies/*' AND instr(json, 'ipBlock'))
+    THEN '[1, 0, null]'
+  ELSE '[1, 0]' END) AS verdict
+CROSS JOIN policy_pods AS a, policy_pods AS b, json_each(json_array(iif(
+  coalesce(a.egress_policies, b.ingress_policies) IS NULL AND instr(scopes, '*'), json_array('all'), (
   -- Egress applies the client's policies to the server, and ingress (d.key is 1) the server's to the client.
   WITH side(direction, policies, home, peer_namespace, peer_key, peer_ip, unread) AS NOT MATERIALIZED (
     SELECT d.value, iif(d.key, b.ingress_policies, a.egress_policies), iif(d.key, b.namespace, a.namespace),
@@ -98,7 +107,14 @@ CROSS JOIN policy_pods AS a, policy_pods AS b, json_each(json_array((
           guessed OR {{matches '/registry/namespaces/' || peer_namespace; peer -> '$.namespaceSelector'}})
         AND {{matches peer_key; peer -> '$.podSelector'}}
     END
-  )
+  ),
+  -- Two JSON arrays, for egress and ingress. SQLite would compute open again for each use.
+  both_sides AS (SELECT value FROM json_each(json_array((
+    SELECT json_array(json_group_array(json(span)) FILTER (WHERE direction = 'Egress'),
+      json_group_array(json(span)) FILTER (WHERE direction = 'Ingress'))
+    FROM (SELECT direction,
+      json_object('policy', policy, 'protocol', protocol, 'low', low, 'high', high, 'guessed', guessed) AS span
+      FROM open)))))
   -- A connection that is blocked despite the guesses is certainly blocked. One that a guess allows is unknown.
   SELECT iif(max(guessed) FILTER (WHERE ports IS NOT NULL), NULL,
     json_array(iif(max(ports = 'all'), 'all', group_concat(DISTINCT ports)),
@@ -108,13 +124,19 @@ CROSS JOIN policy_pods AS a, policy_pods AS b, json_each(json_array((
     SELECT egress, ingress, low, guessed,
       coalesce(low || iif(low < high, '-' || high, '') || '/' || protocol, iif(low, 'all', NULL)) AS ports
     FROM (
-      SELECT e.policy AS egress, i.policy AS ingress, coalesce(e.protocol, i.protocol) AS protocol,
-        max(e.low, i.low) AS low, min(e.high, i.high) AS high, e.guessed OR i.guessed AS guessed
-      FROM open AS e LEFT JOIN open AS i
-        ON i.direction = 'Ingress' AND (e.protocol <> i.protocol) IS NOT 1 AND e.low <= i.high AND i.low <= e.high
-      WHERE e.direction = 'Egress')
-    ORDER BY low, ports))))
-WHERE a.key <> b.key;
+      SELECT e.value ->> '$.policy' AS egress, i.value ->> '$.policy' AS ingress,
+        coalesce(e.value ->> '$.protocol', i.value ->> '$.protocol') AS protocol,
+        max(e.value ->> '$.low', i.value ->> '$.low') AS low, min(e.value ->> '$.high', i.value ->> '$.high') AS high,
+        e.value ->> '$.guessed' OR i.value ->> '$.guessed' AS guessed
+      FROM both_sides, json_each(both_sides.value, '$[0]') AS e LEFT JOIN json_each(both_sides.value, '$[1]') AS i
+        ON (e.value ->> '$.protocol' <> i.value ->> '$.protocol') IS NOT 1
+          AND e.value ->> '$.low' <= i.value ->> '$.high' AND i.value ->> '$.low' <= e.value ->> '$.high')
+    ORDER BY low, ports))))) AS result
+WHERE verdict.value IS iif(result.value IS NULL, NULL, result.value ->> '$[0]' IS NOT NULL)
+  -- Only a pod that a policy selects can be blocked. This test needs just the keys, so it comes before any pod is read.
+  AND (verdict.value OR verdict.value IS NULL AND NOT instr(scopes, '*')
+    OR b.key IN {{isolated Ingress}} OR a.key IN {{isolated Egress}})
+  AND a.key <> b.key;
 
 -- policy_ports: one row per range of ports on which NetworkPolicies let one pod connect to another.
 -- To test one port, ask for 5432 BETWEEN first_port AND last_port.
@@ -125,4 +147,4 @@ SELECT from_namespace, from_pod, to_namespace, to_pod,
   CAST({{after value; -}} AS INTEGER) AS last_port, -- the last port of the range
   from_key, to_key
 FROM policy_connections, json_each({{split replace(ports, 'all', '1-65535/TCP,1-65535/UDP,1-65535/SCTP')}})
-WHERE value IS NOT NULL;
+WHERE allowed AND value IS NOT NULL;

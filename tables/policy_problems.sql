@@ -92,12 +92,12 @@ FROM workload_connections AS c
   CROSS JOIN json_each(json_array(coalesce((SELECT port FROM container_ports
     WHERE key = server.value AND port_name = target_port), target_port))) AS target
   CROSS JOIN json_each(json_array(json((
-    SELECT json_object('side', coalesce(blocked_by, iif(ingress_policy IS NULL, 'egress', 'ingress')),
-      'egress', egress_policy, 'ingress', ingress_policy)
-    FROM policy_connections
-    WHERE from_key = client.value AND to_key = server.value AND (NOT allowed OR ports <> 'all' AND NOT EXISTS (
-      SELECT * FROM json_each({{split ports}})
-      WHERE value GLOB '*/TCP' AND target.value BETWEEN value + 0 AND {{after value; -}} + 0)))))) AS verdict
+    -- With only the keys in WHERE, the search ends at the pair's row, and does not try the other verdicts.
+    SELECT iif(NOT allowed OR ports <> 'all' AND NOT EXISTS (SELECT * FROM json_each({{split ports}})
+        WHERE value GLOB '*/TCP' AND target.value BETWEEN value + 0 AND {{after value; -}} + 0),
+      json_object('side', coalesce(blocked_by, iif(ingress_policy IS NULL, 'egress', 'ingress')),
+        'egress', egress_policy, 'ingress', ingress_policy), NULL)
+    FROM policy_connections WHERE from_key = client.value AND to_key = server.value)))) AS verdict
 WHERE EXISTS (SELECT * FROM live WHERE key GLOB '/registry/networkpolicies/*')
   AND typeof(target.value) = 'integer' AND verdict.value IS NOT NULL;
 

@@ -28,11 +28,5 @@ SELECT kind, namespace, name,
   substr(p.value, length('/registry/pods//' || namespace) + 1) AS pod, -- the pod's name
   s.key, -- the key of the object that has the selector
   p.value AS pod_key -- the pod's key
-FROM pod_selectors AS s, json_each((
-  -- The candidates are the pods with the selector's rarest label, or without matchLabels all pods of the namespace.
-  -- Counting stops at 100, so that a label that every pod has is not read to its end for each selector.
-  SELECT iif(min((SELECT count(*) FROM (SELECT 1 FROM {{labelled}} LIMIT 100))) IS NULL,
-    (SELECT json_group_array(key) FROM live WHERE {{within key; pods; s.namespace}}),
-    (SELECT json_group_array(key) FROM {{labelled}}))
-  FROM json_each(selector, '$.matchLabels') AS m)) AS p
+FROM pod_selectors AS s, {{candidates selector}} AS p
 WHERE {{matches p.value; selector}};
