@@ -8,6 +8,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/base/prepared"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/model/importgaps"
 	"kuberow/server/datadir"
@@ -70,6 +71,8 @@ func history() *cobra.Command {
 
 func printHistory(c *cobra.Command, db *sqlx.DB, f ripple.Filter, diff, follow bool) error {
 	form := ripple.Form{Fields: diff, One: f.Key != "", Width: screen.Of(c.OutOrStdout()).Width}
+	statements := prepared.On(db)
+	defer statements.Close()
 	for first := true; ; first = false {
 		rows, err := ripple.Changes(c.Context(), db, f)
 		if err != nil {
@@ -78,7 +81,7 @@ func printHistory(c *cobra.Command, db *sqlx.DB, f ripple.Filter, diff, follow b
 		if first && len(rows) == 0 && !follow {
 			return errors.New("no matching changes in the retained history; try kuberow history without filters")
 		}
-		if err := ripple.PrintChanges(c.Context(), db, rows, form, c.OutOrStdout()); err != nil || !follow {
+		if err := ripple.PrintChanges(c.Context(), statements, rows, form, c.OutOrStdout()); err != nil || !follow {
 			return err
 		}
 		if len(rows) > 0 {

@@ -67,7 +67,7 @@ func (w *walker) add(c Change) {
 }
 
 func (w *walker) compare(path Path, shared int, was, now any) {
-	if reflect.DeepEqual(was, now) {
+	if equal(was, now) {
 		return
 	}
 	inBoth := was != nil && now != nil
@@ -87,6 +87,23 @@ func (w *walker) compare(path Path, shared int, was, now any) {
 	}
 	w.compareMembers(change)
 	w.compareItems(change)
+}
+
+// equal is reflect.DeepEqual, without its cost for the types that Decode returns.
+func equal(a, b any) bool {
+	switch a := a.(type) {
+	case string:
+		return b == a
+	case json.Number:
+		return b == a
+	case map[string]any:
+		b, ok := b.(map[string]any)
+		return ok && (a == nil) == (b == nil) && maps.EqualFunc(a, b, equal)
+	case []any:
+		b, ok := b.([]any)
+		return ok && (a == nil) == (b == nil) && slices.EqualFunc(a, b, equal)
+	}
+	return reflect.DeepEqual(a, b)
 }
 
 func (w *walker) compareMembers(parent Change) {

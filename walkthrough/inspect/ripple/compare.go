@@ -31,17 +31,24 @@ const wholeValue = "(value)"
 // Compare returns every field in which two objects differ, in the order of their paths.
 // An empty argument stands for an object that does not exist.
 func Compare(was, now []byte) (fields []Field) {
-	if fields := CompareReadability(was, now); fields != nil {
-		return fields
-	}
-	return compareJSON(shortenCiphertexts(was, now))
+	return compareStored(&lazyValue{text: was}, &lazyValue{text: now})
 }
 
-func compareJSON(was, now []byte) (fields []Field) {
-	before := fielddiff.Decode(was)
-	after := fielddiff.Decode(now)
-	if (before == nil || after == nil) && len(was) > 0 && len(now) > 0 && !bytes.Equal(was, now) {
-		return []Field{{Path: wholeValue, Was: count(len(was), "byte"), Now: count(len(now), "other byte"), isDetail: true}}
+func compareStored(was, now *lazyValue) []Field {
+	if fields := compareReadability(was, now); fields != nil {
+		return fields
+	}
+	shortWas, shortNow := shortenCiphertexts(was.text, now.text)
+	return compareJSON(was.rewritten(shortWas), now.rewritten(shortNow))
+}
+
+func compareJSON(was, now *lazyValue) (fields []Field) {
+	before := was.decoded()
+	after := now.decoded()
+	if (before == nil || after == nil) && len(was.text) > 0 && len(now.text) > 0 && !bytes.Equal(was.text, now.text) {
+		return []Field{{
+			Path: wholeValue, Was: count(len(was.text), "byte"), Now: count(len(now.text), "other byte"), isDetail: true,
+		}}
 	}
 	for _, c := range fielddiff.Compare(before, after, fielddiff.Options{Leaves: true}) {
 		f := fieldOf(c)

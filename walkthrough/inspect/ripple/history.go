@@ -1,6 +1,7 @@
 package ripple
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -117,9 +118,10 @@ type Form struct {
 // PrintChanges prints a line for each row.
 func PrintChanges(ctx context.Context, db sqlx.QueryerContext, rows []Row, f Form, out io.Writer) error {
 	table := make([]screen.Row, len(rows))
+	var recent recentValues
 	for i := range rows {
 		r := &rows[i]
-		what, fields, err := r.what(ctx, db)
+		what, fields, err := r.what(ctx, db, &recent, f.Fields)
 		if err != nil {
 			return err
 		}
@@ -247,7 +249,7 @@ func What(ctx context.Context, db sqlx.QueryerContext, key string, revision int6
 	if err != nil || len(rows) == 0 {
 		return "", err
 	}
-	what, _, err := named(rows)[0].what(ctx, db)
+	what, _, err := named(rows)[0].what(ctx, db, &recentValues{}, false)
 	return what, err
 }
 
@@ -262,30 +264,36 @@ func (r *Row) Creation() string {
 // mostWords is how many fields a line of history or of why names.
 const mostWords = 2
 
-// what happened, and the fields that changed.
-func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field, error) {
-	if damage, err := r.damage(ctx, db, r.PrevID); err != nil || damage != "" {
-		return damage, nil, err
-	}
+// what happened, and the fields that changed. Without withFields, those may be left out.
+func (r *Row) what(
+	ctx context.Context, db sqlx.QueryerContext, recent *recentValues, withFields bool,
+) (string, []Field, error) {
 	word := r.word()
-	if word == "" {
-		return r.Creation(), nil, nil
-	}
 	if word == "deleted" {
 		return word, nil, nil
 	}
-	now, was, err := values(ctx, db, r.PrevID, r.ID)
+	if word == "" && !r.mayBeDamage() {
+		return r.Creation(), nil, nil
+	}
+	p, err := readPair(ctx, db, r.PrevID, r.ID)
 	if err != nil {
 		return "", nil, err
 	}
-	if was == nil {
+	if len(p.was.text) > 0 {
+		recent.share(r.Key, &p)
+	}
+	switch {
+	case r.mayBeDamage() && p.damage() != "":
+		return p.damage(), nil, nil
+	case word == "":
+		return r.Creation(), nil, nil
+	case p.was.text == nil:
 		return cmp.Or(r.state(), word) + " (" + earlierGone + ")", nil, nil
+	case r.Status != "" && !withFields:
+		return r.podNews(), nil, nil
 	}
-	owners, err := changedOwners(ctx, db, r.PrevID, r.ID)
-	if err != nil {
-		return "", nil, err
-	}
-	fields := append(Compare(was, now), owners...)
+	owners := p.changedOwners()
+	fields := append(compareStored(p.was, p.now), owners...)
 	if r.Status != "" {
 		return r.podNews(), fields, nil
 	}
@@ -295,6 +303,10 @@ func (r *Row) what(ctx context.Context, db sqlx.QueryerContext) (string, []Field
 	if i := slices.IndexFunc(fields, func(f Field) bool { return f.Path == "spec.nodeName" }); word == "scheduled" && i >= 0 {
 		return "on " + fields[i].Now, fields, nil
 	}
-	summary := gistOf(append(Compare(hideSecrets(r.Key, was, now)), owners...))
-	return cmp.Or(summary.long(mostWords), word), fields, nil
+	public := fields
+	was, now := hideSecrets(r.Key, p.was.text, p.now.text)
+	if !bytes.Equal(was, p.was.text) || !bytes.Equal(now, p.now.text) {
+		public = append(Compare(was, now), owners...)
+	}
+	return cmp.Or(gistOf(public).long(mostWords), word), fields, nil
 }

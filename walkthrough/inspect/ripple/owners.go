@@ -5,9 +5,9 @@ package ripple
 // server-side apply to another, which takes a forced conflict.
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -21,22 +21,23 @@ import (
 
 // changedOwners compares two rows of an object. The Path of each result ends in "(owners)".
 func changedOwners(ctx context.Context, db sqlx.QueryerContext, before, after int64) ([]Field, error) {
-	var versions []struct{ Was, Now, WasManaged, NowManaged []byte }
-	err := sqlx.SelectContext(ctx, db, &versions, `
-		SELECT CAST(was.value AS BLOB) AS was, CAST(now.value AS BLOB) AS now,
-			CAST(was.managed_fields AS BLOB) AS wasmanaged, CAST(now.managed_fields AS BLOB) AS nowmanaged
-		FROM kv AS was, kv AS now WHERE was.id = ? AND now.id = ? AND was.managed_fields IS NOT now.managed_fields`,
-		before, after)
-	if err != nil {
-		return nil, fmt.Errorf("read the managed fields of row %d: %w", after, err)
-	}
-	if len(versions) == 0 {
+	if after == 0 {
 		return nil, nil
 	}
-	v := versions[0]
-	values := pair{fielddiff.Decode(v.Was), fielddiff.Decode(v.Now)}
-	was := ownersOf(v.WasManaged, values)
-	now := ownersOf(v.NowManaged, values)
+	p, err := readPair(ctx, db, before, after)
+	if err != nil {
+		return nil, err
+	}
+	return p.changedOwners(), nil
+}
+
+func (p versionPair) changedOwners() []Field {
+	if bytes.Equal(p.wasManaged, p.nowManaged) {
+		return nil
+	}
+	values := pair{p.was.decoded(), p.now.decoded()}
+	was := ownersOf(p.wasManaged, values)
+	now := ownersOf(p.nowManaged, values)
 	all := maps.Clone(was)
 	maps.Copy(all, now)
 	var fields []Field
@@ -47,7 +48,7 @@ func changedOwners(ctx context.Context, db sqlx.QueryerContext, before, after in
 			fields = append(fields, f)
 		}
 	}
-	return fields, nil
+	return fields
 }
 
 // A pair is the two versions of a value. Either is nil if it is absent.

@@ -195,11 +195,8 @@ func (r *Row) redactedValues(
 
 // values reads two rows of an object: what it became, and what it was.
 func values(ctx context.Context, db sqlx.QueryerContext, before, after int64) (now, was []byte, err error) {
-	err = db.QueryRowxContext(ctx, `SELECT CAST(value AS TEXT), (SELECT CAST(value AS TEXT) FROM kv WHERE id = ?) FROM kv WHERE id = ?`, before, after).Scan(&now, &was)
-	if err != nil {
-		err = fmt.Errorf("read row %d: %w", after, err)
-	}
-	return now, was, err
+	p, err := readPair(ctx, db, before, after)
+	return p.now.text, p.was.text, err
 }
 
 // newProgress is progress, except for a state such as Bound or Ready that the write did not set.

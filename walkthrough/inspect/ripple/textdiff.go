@@ -102,7 +102,7 @@ func (f Field) embeddedFields() (shown []string) {
 			return nil
 		}
 	}
-	for _, inner := range compareJSON([]byte(f.Was), []byte(f.Now)) {
+	for _, inner := range compareJSON(&lazyValue{text: []byte(f.Was)}, &lazyValue{text: []byte(f.Now)}) {
 		if strings.HasSuffix(f.Path, "/last-applied-configuration]") && inner.alignLines() != nil {
 			shown = append(shown, inner.Path+" "+inner.editedLine()) // the field itself has the lines
 			continue

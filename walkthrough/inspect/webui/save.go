@@ -16,6 +16,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/base/prepared"
 	"kuberow/tables"
 	"kuberow/walkthrough/inspect/redact"
 	"kuberow/walkthrough/inspect/ripple"
@@ -134,12 +135,12 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 	for i, c := range whole.Commands {
 		whole.Commands[i].Title = known.Text(c.Title)
 	}
-	prepared := &statements{db: p.store.Reader(), byQuery: map[string]*sqlx.Stmt{}}
-	defer prepared.close()
+	statements := prepared.On(p.store.Reader())
+	defer statements.Close()
 	// A page of its own has its own caches and locks, so browsers do not wait while it works.
 	batch := newPage(ctx, p.store, Config{})
-	batch.db = prepared
-	batch.tracer.DB = prepared
+	batch.db = statements
+	batch.tracer.DB = statements
 	batch.limits = p.limits
 
 	a := &answers{
