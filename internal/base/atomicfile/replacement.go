@@ -13,6 +13,9 @@ import (
 
 const temporaryPrefix = ".kuberow-"
 
+// TemporaryPattern matches the names of the files that a killed process can leave behind.
+const TemporaryPattern = temporaryPrefix + "*"
+
 // replacement is one file on its way to disk.
 type replacement struct {
 	path  string // as the caller named it

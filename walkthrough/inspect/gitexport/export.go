@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -68,7 +69,7 @@ type Result struct {
 // Export commits the revisions that the repository in dir lacks. The directory must be missing, empty or an
 // earlier export of the same cluster.
 func Export(ctx context.Context, db *sqlx.DB, dir string, options Options) (Result, error) {
-	e := &exporter{Options: options, objects: newObjects()}
+	e := &exporter{Options: options, pack: newPack()}
 	absolute, err := filepath.Abs(dir) // go-git expands a leading ~, and package os does not
 	if err == nil {
 		err = e.run(ctx, db, absolute)
@@ -80,6 +81,7 @@ func Export(ctx context.Context, db *sqlx.DB, dir string, options Options) (Resu
 }
 
 func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
+	e.dir = dir
 	var clusterID string
 	var oldest, newest int64
 	err := db.QueryRowxContext(ctx, `SELECT cluster_id, max(`+dbfile.OldestRevision+`, 2), current_revision FROM store`).
@@ -122,9 +124,12 @@ type exporter struct {
 	Options
 	Result
 	known      *redact.Known
+	recalled   redact.Recollection
+	yaml       yamlWriter
 	repository *git.Repository
 	previous   *object.Commit // the tip before this export; nil for none
-	objects    *objects
+	dir        string
+	pack       *pack
 	tree       *tree
 	head       plumbing.Hash // zero for none
 	headTree   plumbing.Hash
@@ -178,6 +183,9 @@ func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error
 	if err != nil {
 		return fmt.Errorf("read the state at revision %d: %w", revision, err)
 	}
+	if err := e.recall(ctx, db, rows); err != nil {
+		return fmt.Errorf("find what the previous export hid: %w", err)
+	}
 	e.tree = &tree{}
 	newest := row{Revision: revision}
 	for i := range rows {
@@ -186,12 +194,8 @@ func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error
 			return err
 		}
 	}
-	top, err := e.tree.write(e.objects)
-	if err != nil {
-		return err
-	}
-	if top == e.headTree {
-		e.objects = newObjects()
+	if e.tree.write(e.pack, "/") == e.headTree {
+		e.pack = newPack()
 		return nil
 	}
 	newest.User, newest.Agent = baselineUser, baselineAgent
@@ -243,16 +247,23 @@ func (e *exporter) put(r *row) error {
 		e.tree.put(path, plumbing.ZeroHash)
 		return nil
 	}
-	r.Value = e.known.Messages(r.Value)
-	text, err := r.content()
+	text, err := e.render(*r)
 	if err != nil {
-		return fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
+		return err
 	}
-	blob, err := e.objects.blob(text)
-	if err == nil {
-		e.tree.put(path, blob)
+	// A new object resembles the last one of its resource.
+	e.tree.put(path, e.pack.add(plumbing.BlobObject, text, strings.Join(path, "/"), path[1]))
+	return nil
+}
+
+// render returns the contents of an object's file.
+func (e *exporter) render(r row) ([]byte, error) {
+	r.Value = e.recalled.Messages(e.known, r.Key, r.Value)
+	text, err := r.content(&e.yaml)
+	if err != nil {
+		return nil, fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
 	}
-	return err
+	return text, nil
 }
 
 // withoutBrackets removes the characters that delimit the email address in a commit header.
@@ -260,10 +271,7 @@ var withoutBrackets = strings.NewReplacer("<", "", ">", "")
 
 // commit puts a commit of the tree on top.
 func (e *exporter) commit(r *row, title string) error {
-	top, err := e.tree.write(e.objects)
-	if err != nil {
-		return fmt.Errorf("write the tree of revision %d: %w", r.Revision, err)
-	}
+	top := e.tree.write(e.pack, "/")
 	message := screen.Plain(title) + "\n\n"
 	if r.Command != "" {
 		message += screen.Plain(e.known.Text(redact.Command(r.Command))) + "\n\n"
@@ -281,17 +289,31 @@ func (e *exporter) commit(r *row, title string) error {
 	if !e.head.IsZero() {
 		c.ParentHashes = []plumbing.Hash{e.head}
 	}
-	if e.head, err = e.objects.add(c); err != nil {
+	content, err := encodeCommit(c)
+	if err != nil {
 		return fmt.Errorf("write the commit of revision %d: %w", r.Revision, err)
 	}
+	e.head = e.pack.add(plumbing.CommitObject, content)
 	e.headTree = top
 	e.Commits++
 	return nil
 }
 
+func encodeCommit(c *object.Commit) ([]byte, error) {
+	var encoded plumbing.MemoryObject
+	if err := c.Encode(&encoded); err != nil {
+		return nil, err
+	}
+	r, err := encoded.Reader()
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(r)
+}
+
 // flush makes what was written durable, and only then moves the branch.
 func (e *exporter) flush() error {
-	if err := e.objects.pack(e.repository.Storer); err != nil {
+	if err := e.savePack(); err != nil {
 		return fmt.Errorf("write a pack: %w", err)
 	}
 	if err := e.repository.Storer.SetReference(plumbing.NewHashReference(branch, e.head)); err != nil {

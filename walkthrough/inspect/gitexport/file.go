@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v2"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"kuberow/internal/base/yamllimit"
@@ -66,7 +65,7 @@ func isPortable(c byte) bool {
 }
 
 // content returns the object as kubectl get -o yaml prints it, with embedded Secrets redacted.
-func (r *row) content() ([]byte, error) {
+func (r *row) content(w *yamlWriter) ([]byte, error) {
 	var object map[string]any
 	value := redact.Value(r.Key, r.Value)
 	isObject := utiljson.Unmarshal(value, &object) == nil && object != nil
@@ -84,5 +83,5 @@ func (r *row) content() ([]byte, error) {
 	}
 	// sigs.k8s.io/yaml uses the same encoder, but first parses JSON as YAML, which fails on long keys and on
 	// some control characters.
-	return yaml.Marshal(object)
+	return w.marshal(object)
 }

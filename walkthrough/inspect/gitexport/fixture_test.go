@@ -16,11 +16,11 @@ import (
 // source is a cluster database without a server.
 type source struct {
 	*sqlstore.Store
-	t       *testing.T
+	t       testing.TB
 	request sqlstore.Request // of the following writes
 }
 
-func newSource(t *testing.T, clusterID int64) *source {
+func newSource(t testing.TB, clusterID int64) *source {
 	t.Helper()
 	options := sqlstore.Options{Path: filepath.Join(t.TempDir(), "cluster.db"), ClusterID: clusterID, NoSync: true}
 	store, err := sqlstore.Open(t.Context(), options)
@@ -70,7 +70,7 @@ func (s *source) export(dir string) {
 	check(s.t, err)
 }
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func writeFile(t *testing.T, dir, name, content string) {
 }
 
 // contents returns every regular file below dir.
-func contents(t *testing.T, dir string) map[string]string {
+func contents(t testing.TB, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
 	check(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {

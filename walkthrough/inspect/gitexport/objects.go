@@ -2,85 +2,49 @@ package gitexport
 
 import (
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/go-git/go-git/v5"
-	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/format/packfile"
-	"github.com/go-git/go-git/v5/plumbing/storer"
-	"github.com/go-git/go-git/v5/storage/memory"
+	"github.com/go-git/go-git/v5/storage/filesystem"
+
+	"kuberow/internal/base/atomicfile"
 )
 
-// objects are those that are not in the repository yet.
-type objects struct {
-	waiting *memory.Storage
-	order   []plumbing.Hash
-}
+func packDir(dir string) string { return filepath.Join(dir, git.GitDirName, "objects", "pack") }
 
-func newObjects() *objects { return &objects{waiting: memory.NewStorage()} }
-
-// encoder is a commit or a tree.
-type encoder interface {
-	Encode(o plumbing.EncodedObject) error
-}
-
-func (o *objects) add(what encoder) (plumbing.Hash, error) {
-	e := o.waiting.NewEncodedObject()
-	if err := what.Encode(e); err != nil {
-		return plumbing.ZeroHash, err
-	}
-	return o.keep(e)
-}
-
-func (o *objects) blob(content []byte) (plumbing.Hash, error) {
-	e := o.waiting.NewEncodedObject()
-	e.SetType(plumbing.BlobObject)
-	w, err := e.Writer()
-	if err == nil {
-		_, err = w.Write(content)
-	}
-	if err != nil {
-		return plumbing.ZeroHash, err
-	}
-	return o.keep(e)
-}
-
-func (o *objects) keep(e plumbing.EncodedObject) (plumbing.Hash, error) {
-	hash := e.Hash()
-	if _, have := o.waiting.Objects[hash]; have {
-		return hash, nil
-	}
-	o.order = append(o.order, hash)
-	return o.waiting.SetEncodedObject(e)
-}
-
-// pack writes all of them as one pack, and forgets them.
-func (o *objects) pack(to storer.Storer) error {
-	if len(o.order) == 0 {
+// savePack adds the exporter's pack to the repository, and starts a new one.
+func (e *exporter) savePack() error {
+	if len(e.pack.has) == 0 {
 		return nil
 	}
-	w, err := to.(storer.PackfileWriter).PackfileWriter()
+	checksum, data, index, err := e.pack.finish()
 	if err != nil {
 		return err
 	}
-	_, err = packfile.NewEncoder(w, o.waiting, false).Encode(o.order, deltaWindow)
-	err = errors.Join(err, w.(io.Closer).Close())
-	*o = *newObjects()
-	return err
+	e.pack = newPack()
+	// The index comes first, because go-git cannot read a repository that has a pack without one.
+	name := filepath.Join(packDir(e.dir), "pack-"+checksum.String())
+	files := []atomicfile.File{{Path: name + ".idx", Data: index}, {Path: name + ".pack", Data: data}}
+	if err := atomicfile.WriteAll(files, atomicfile.Options{Perm: 0o666, DirPerm: 0o777}); err != nil {
+		return err
+	}
+	e.repository.Storer.(*filesystem.Storage).Reindex() // the type of every repository on disk
+	return nil
 }
 
 // tidy removes what a pack left that was never finished, as the disk was full or the process killed. Its index comes first, and would count as
 // that of the next try, which has the same name.
 func tidy(dir string) error {
-	packs := filepath.Join(dir, git.GitDirName, "objects", "pack")
+	packs := packDir(dir)
 	left, err := fs.Glob(os.DirFS(packs), "tmp_pack_*")
 	if err != nil {
 		return err
 	}
+	temporary, _ := fs.Glob(os.DirFS(packs), atomicfile.TemporaryPattern)
+	left = append(left, temporary...)
 	indexes, _ := fs.Glob(os.DirFS(packs), "pack-*.idx") // the pattern is as good as the first
 	for _, index := range indexes {
 		pack := filepath.Join(packs, strings.TrimSuffix(index, ".idx")+".pack")
@@ -93,6 +57,3 @@ func tidy(dir string) error {
 	}
 	return err
 }
-
-// deltaWindow is how many objects Git looks at to find one that is nearly the same.
-const deltaWindow = 10

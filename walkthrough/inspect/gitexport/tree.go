@@ -1,67 +1,66 @@
 package gitexport
 
 import (
-	"maps"
 	"slices"
-	"sort"
+	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/filemode"
-	"github.com/go-git/go-git/v5/plumbing/object"
 )
 
-// tree is a directory as Git will have it. What did not change since it was encoded last keeps its hash.
+// tree is a directory or a file as Git will have it. What did not change since it was encoded last keeps its hash.
 type tree struct {
-	dirs  map[string]*tree
-	files map[string]plumbing.Hash
-	hash  plumbing.Hash // zero when something below has changed
+	name    string        // a directory's ends in a slash, which gives the order that Git requires
+	entries []*tree       // sorted by name
+	hash    plumbing.Hash // zero when something below has changed
+	size    int           // of the last encoding
 }
 
 // put sets the file at a path, or removes it when the hash is zero.
 func (t *tree) put(path []string, blob plumbing.Hash) {
 	t.hash = plumbing.ZeroHash
-	if len(path) == 1 {
-		if blob.IsZero() {
-			delete(t.files, path[0])
-			return
-		}
-		if t.files == nil {
-			t.files = map[string]plumbing.Hash{}
-		}
-		t.files[path[0]] = blob
-		return
+	name := path[0]
+	if len(path) > 1 {
+		name += "/"
 	}
-	dir := t.dirs[path[0]]
-	if dir == nil {
-		if dir = (&tree{}); t.dirs == nil {
-			t.dirs = map[string]*tree{}
-		}
-		t.dirs[path[0]] = dir
+	i, found := slices.BinarySearchFunc(t.entries, name, func(e *tree, name string) int {
+		return strings.Compare(e.name, name)
+	})
+	if !found {
+		t.entries = slices.Insert(t.entries, i, &tree{name: name})
 	}
-	dir.put(path[1:], blob)
-	if len(dir.dirs) == 0 && len(dir.files) == 0 {
-		delete(t.dirs, path[0])
+	entry := t.entries[i]
+	if len(path) > 1 {
+		entry.put(path[1:], blob)
+	} else {
+		entry.hash = blob
+	}
+	if entry.hash.IsZero() && len(entry.entries) == 0 {
+		t.entries = slices.Delete(t.entries, i, i+1)
 	}
 }
 
-// write encodes what has changed.
-func (t *tree) write(o *objects) (plumbing.Hash, error) {
+// write encodes what has changed. path is the directory's own, and ends in a slash.
+func (t *tree) write(p *pack, path string) plumbing.Hash {
 	if !t.hash.IsZero() {
-		return t.hash, nil
+		return t.hash
 	}
-	var entries []object.TreeEntry
-	for _, name := range slices.Sorted(maps.Keys(t.dirs)) {
-		hash, err := t.dirs[name].write(o)
-		if err != nil {
-			return hash, err
+	const oneMoreEntry = 128
+	content := make([]byte, 0, t.size+oneMoreEntry)
+	for _, e := range t.entries {
+		mode := "100644 "
+		name, isDir := strings.CutSuffix(e.name, "/")
+		if isDir {
+			mode = "40000 "
 		}
-		entries = append(entries, object.TreeEntry{Name: name, Mode: filemode.Dir, Hash: hash})
+		if e.hash.IsZero() {
+			e.write(p, path+e.name)
+		}
+		content = append(content, mode...)
+		content = append(content, name...)
+		content = append(content, 0)
+		content = append(content, e.hash[:]...)
 	}
-	for name, hash := range t.files {
-		entries = append(entries, object.TreeEntry{Name: name, Mode: filemode.Regular, Hash: hash})
-	}
-	sort.Sort(object.TreeEntrySorter(entries))
-	var err error
-	t.hash, err = o.add(&object.Tree{Entries: entries})
-	return t.hash, err
+	t.size = len(content)
+	t.hash = p.add(plumbing.TreeObject, content, path)
+	return t.hash
 }

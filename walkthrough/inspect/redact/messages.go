@@ -26,10 +26,19 @@ func isFreeText(path []string, inEvent bool) bool {
 // Messages hides the known values in the free text of a stored object. All other bytes stay, because a grader accepts
 // only the API server's own encoding.
 func (k *Known) Messages(value []byte) []byte {
-	if k == nil || !json.Valid(value) {
+	if k == nil {
 		return value
 	}
-	inEvent := bytes.HasPrefix(value, []byte(`{"kind":"Event"`))
+	return rewriteMessages(value, isEvent(value), func(_, text string) string { return k.Text(text) })
+}
+
+func isEvent(stored []byte) bool { return bytes.HasPrefix(stored, []byte(`{"kind":"Event"`)) }
+
+// rewriteMessages replaces each free text. A field is a path without the positions in lists.
+func rewriteMessages(value []byte, inEvent bool, rewrite func(field, text string) string) []byte {
+	if !json.Valid(value) {
+		return value
+	}
 	var out []byte
 	done := 0
 	w := stringWalker{Decoder: json.NewDecoder(bytes.NewReader(value))}
@@ -38,7 +47,7 @@ func (k *Known) Messages(value []byte) []byte {
 		if !isFreeText(path, inEvent) {
 			return
 		}
-		if hidden := k.Text(text); hidden != text {
+		if hidden := rewrite(strings.Join(path, "."), text); hidden != text {
 			start := after + bytes.IndexByte(value[after:], '"')
 			out = append(append(out, value[done:start]...), encode(hidden)...)
 			done = int(w.InputOffset())

@@ -1,0 +1,66 @@
+package gitexport
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/go-git/go-git/v5/plumbing/object"
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/yamllimit"
+	"kuberow/walkthrough/inspect/redact"
+)
+
+// recall keeps hidden what the previous export hid, even if its Secret has been compacted away since.
+// rows are the state that this export starts from.
+func (e *exporter) recall(ctx context.Context, db *sqlx.DB, rows []row) error {
+	if e.previous == nil {
+		return nil
+	}
+	top, err := e.previous.Tree()
+	if err != nil {
+		return err
+	}
+	for _, r := range rows {
+		if err := e.recallFile(top, r); err != nil {
+			return fmt.Errorf("%s: %w", r.Key, err)
+		}
+	}
+	e.known, err = e.recalled.Extend(ctx, db, e.known)
+	return err
+}
+
+func (e *exporter) recallFile(top *object.Tree, r row) error {
+	file, err := top.File(strings.Join(r.path(), "/"))
+	if errors.Is(err, object.ErrFileNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	exported, err := file.Contents()
+	if err != nil || !strings.Contains(exported, redact.Hidden) {
+		return err
+	}
+	current, err := e.render(r)
+	if err != nil || string(current) == exported {
+		return err
+	}
+	shown, err := asJSON(exported)
+	if err != nil {
+		return err
+	}
+	e.recalled.Compare(e.known, r.Key, shown, r.Value)
+	return nil
+}
+
+// asJSON reverses row.content.
+func asJSON(file string) ([]byte, error) {
+	if json.Valid([]byte(file)) {
+		return []byte(file), nil
+	}
+	return yamllimit.ToJSON([]byte(file))
+}

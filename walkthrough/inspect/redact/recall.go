@@ -1,0 +1,98 @@
+package redact
+
+// Compaction removes a deleted Secret, but not the messages that quote it. A Git export that continues afterwards must
+// still hide them. It stores no values, so it compares its earlier files with the stored objects instead.
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/textmask"
+)
+
+// A Recollection is what earlier output shows about the values that were hidden in it. The zero value is empty.
+type Recollection struct {
+	values []string
+	// opaque has the fields that had a value which cannot be told any more, by the object's key.
+	opaque map[string][]string
+}
+
+// Compare notes what is hidden in shown, a redacted version of the object that is now stored, if known does not hide
+// it anyway. Both are JSON.
+func (r *Recollection) Compare(known *Known, key string, shown, stored []byte) {
+	inEvent := isEvent(stored)
+	texts := map[string][]string{}
+	rewriteMessages(stored, inEvent, func(field, text string) string {
+		texts[field] = append(texts[field], text)
+		return text
+	})
+	rewriteMessages(shown, inEvent, func(field, text string) string {
+		isExplained := func(plain string) bool { return known.Text(plain) == text }
+		if strings.Contains(text, Hidden) && !slices.ContainsFunc(texts[field], isExplained) {
+			r.note(key, field, text, texts[field])
+		}
+		return text
+	})
+}
+
+func (r *Recollection) note(key, field, shown string, stored []string) {
+	before := len(r.values)
+	if shown != Hidden { // a placeholder alone fits any text
+		for _, text := range stored {
+			r.values = append(r.values, hiddenIn(shown, text)...)
+		}
+	}
+	if len(r.values) > before {
+		return
+	}
+	if r.opaque == nil {
+		r.opaque = map[string][]string{}
+	}
+	r.opaque[key] = append(r.opaque[key], field)
+}
+
+// hiddenIn returns the parts of plain that shown has placeholders for, or nil if the texts differ otherwise.
+func hiddenIn(shown, plain string) []string {
+	value := `(.{` + strconv.Itoa(textmask.ShortestSecret) + `,}?)`
+	expression := strings.ReplaceAll(regexp.QuoteMeta(shown), regexp.QuoteMeta(Hidden), value)
+	pattern, err := regexp.Compile(`(?s)^` + expression + `$`)
+	if err != nil { // too large
+		return nil
+	}
+	if match := pattern.FindStringSubmatch(plain); match != nil {
+		return match[1:]
+	}
+	return nil
+}
+
+// Messages is like known.Messages, but hides all text of a field in which an unknown value was hidden before.
+func (r *Recollection) Messages(known *Known, key string, value []byte) []byte {
+	if len(r.opaque[key]) == 0 {
+		return known.Messages(value)
+	}
+	return rewriteMessages(value, isEvent(value), func(field, text string) string {
+		if text != "" && slices.Contains(r.opaque[key], field) {
+			return Hidden
+		}
+		return known.Text(text)
+	})
+}
+
+// Extend returns known with the recalled values, so that they are also hidden in other objects and later messages.
+func (r *Recollection) Extend(ctx context.Context, db sqlx.QueryerContext, known *Known) (*Known, error) {
+	if len(r.values) == 0 {
+		return known, nil
+	}
+	if known == nil {
+		known = &Known{}
+	}
+	for _, value := range r.values {
+		known.values.AddSecret(value, Hidden)
+	}
+	return known, known.keepNames(ctx, db, nil)
+}
