@@ -84,3 +84,44 @@ func TestCookbookFindsNothingBecauseAKindIsUnknown(t *testing.T) {
 func agrees(row, other []string) bool {
 	return slices.EqualFunc(row, other, func(a, b string) bool { return a == "" || a == b })
 }
+
+func TestCookbookCornerCases(t *testing.T) {
+	s := openStore(t)
+	for key, value := range map[string]string{
+		"/registry/deployments/default/d": `{kind: Deployment, metadata: {}, spec: {template: {spec: {containers: [
+			{name: a, image: "localhost:5000/app", args: [--certificate=default/named]},
+			{name: b, image: "localhost:5000/app:1"}]}}}}`,
+		"/registry/secrets/default/named":  `{kind: Secret, metadata: {}}`,
+		"/registry/secrets/default/unused": `{kind: Secret, metadata: {}}`,
+		"/registry/pods/open/p":            `{kind: Pod, metadata: {}, status: {phase: Running, podIP: 10.0.0.1}}`,
+		"/registry/pods/closed/p":          `{kind: Pod, metadata: {}, status: {phase: Running, podIP: 10.0.0.2}}`,
+		"/registry/networkpolicies/open/n": `{kind: NetworkPolicy, metadata: {},
+			spec: {podSelector: {}, policyTypes: [Ingress], ingress: [{}]}}`,
+		"/registry/networkpolicies/closed/n": `{kind: NetworkPolicy, metadata: {},
+			spec: {podSelector: {}, policyTypes: [Ingress]}}`,
+		"/registry/services/specs/default/web": `{kind: Service, metadata: {},
+			spec: {ports: [{name: http, port: 80}, {name: admin, port: 90}]}}`,
+		"/registry/endpointslices/default/web": `{kind: EndpointSlice,
+			metadata: {labels: {kubernetes.io/service-name: web}},
+			endpoints: [{addresses: [10.0.0.1]}], ports: [{name: http, port: 8080}, {name: admin, port: 9090}]}`,
+		"/registry/ingress/default/i": `{kind: Ingress, metadata: {},
+			spec: {defaultBackend: {service: {name: web, port: {name: http}}}}}`,
+	} {
+		s.put(t, write{key: key, value: object(t, key, strings.ReplaceAll(value, "\t", " "))})
+	}
+	s.MustExec(derive)
+	queries := map[string]string{}
+	for _, r := range cookbook(t) {
+		queries[r.question] = r.query
+	}
+	for question, want := range map[string]string{
+		"Which workloads use an image without a fixed version?": "Deployment,default,d,localhost:5000/app",
+		"Which ConfigMaps and Secrets does nothing refer to?":   "Secret,default,unused",
+		"Which pods accept connections from anywhere?":          "open,p",
+		"Which pods serve each Ingress path?":                   ",,web,,8080,1",
+	} {
+		if _, rows := s.cells(t, queries[question]); len(rows) != 1 || strings.Join(rows[0], ",") != want {
+			t.Errorf("%s got %q, want %s", question, rows, want)
+		}
+	}
+}
