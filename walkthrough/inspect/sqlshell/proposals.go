@@ -203,9 +203,15 @@ func (s *Shell) awaitOutcomes(ctx context.Context, ids []int64) (outcomes []outc
 		select {
 		case <-ctx.Done():
 			return outcomes, ctx.Err()
-		case <-time.After(20 * time.Millisecond):
+		case <-time.After(pollInterval(len(ids))):
 		}
 	}
+}
+
+// pollInterval grows with the pending proposals, because each look reads them all. It adds far less than they take.
+// It has a limit, so that an outcome is read before a compaction can delete its row.
+func pollInterval(pending int) time.Duration {
+	return min(20*time.Millisecond+time.Duration(pending)*100*time.Microsecond, 250*time.Millisecond)
 }
 
 func (s *Shell) readOutcomes(ctx context.Context, ids []int64) (map[int64]outcome, error) {
