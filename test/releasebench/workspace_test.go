@@ -51,7 +51,8 @@ func (w workspace) shell(script string, wrapper ...string) *exec.Cmd {
 	args := append(wrapper, "sh", "-c", helpers+script)
 	cmd := inHome(w.home, args[0], args[1:]...)
 	cmd.Env = append(cmd.Env, "PATH="+bin+":/usr/bin:/bin", "HELM="+os.Getenv("HELM"), "EXAMPLES="+examples,
-		fmt.Sprint("APPS=", 10*w.size.scale), fmt.Sprint("PODS=", 100*w.size.scale), fmt.Sprint("STUDENTS=", 3*w.size.scale))
+		fmt.Sprint("APPS=", 10*w.size.scale), fmt.Sprint("PODS=", 100*w.size.scale),
+		fmt.Sprint("STUDENTS=", 3*w.size.scale))
 	return cmd
 }
 
