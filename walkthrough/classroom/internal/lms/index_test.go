@@ -19,7 +19,8 @@ func confusablePeople(random *rand.Rand, count int) (people []Person) {
 	}
 	for range count {
 		name := word() + pick("", " "+word(), ", "+word(), " "+word()+" "+word()) + pick("", "", " ("+account()+")")
-		people = append(people, Person{Name: name, Email: account(), Login: account(), Number: pick("", "7", "x7", "X7", "", "")})
+		number := pick("", "7", "x7", "X7", "", "")
+		people = append(people, Person{Name: name, Email: account(), Login: account(), Number: number})
 	}
 	return people
 }
