@@ -8,6 +8,7 @@ import (
 
 	"kuberow/internal/base/fielddiff"
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/walkthrough/inspect/redact"
 )
 
 // A fieldPath names a field in every version of an object. It has the name of a list's item in place of its position,
@@ -102,7 +103,7 @@ func locate(c fielddiff.Change, was, now any) difference {
 			wasObject, _ := was.(map[string]any)
 			nowObject, _ := now.(map[string]any)
 			d.field = strings.TrimPrefix(d.field+"."+name, ".")
-			d.isCredential = isCredential(wasObject, name) || isCredential(nowObject, name)
+			d.isCredential = redact.IsCredential(wasObject, name) || redact.IsCredential(nowObject, name)
 			was = wasObject[name]
 			now = nowObject[name]
 		} else {

@@ -259,7 +259,7 @@ func (e *exporter) put(r *row) error {
 // render returns the contents of an object's file.
 func (e *exporter) render(r row) ([]byte, error) {
 	r.Value = e.recalled.Messages(e.known, r.Key, r.Value)
-	text, err := r.content(&e.yaml)
+	text, err := r.content(&e.yaml, e.known)
 	if err != nil {
 		return nil, fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
 	}
@@ -274,7 +274,8 @@ func (e *exporter) commit(r *row, title string) error {
 	top := e.tree.write(e.pack, "/")
 	message := screen.Plain(title) + "\n\n"
 	if r.Command != "" {
-		message += screen.Plain(e.known.Text(redact.Command(r.Command))) + "\n\n"
+		command := redact.CredentialsInText(e.known.Text(redact.Command(r.Command)), redact.Hide)
+		message += screen.Plain(command) + "\n\n"
 	}
 	message += fmt.Sprintf("Revision: %d\n", r.Revision)
 	if r.Cause != 0 {

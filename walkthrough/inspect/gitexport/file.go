@@ -64,8 +64,8 @@ func isPortable(c byte) bool {
 	return 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || strings.IndexByte("-_@+=,", c) >= 0
 }
 
-// content returns the object as kubectl get -o yaml prints it, with embedded Secrets redacted.
-func (r *row) content(w *yamlWriter) ([]byte, error) {
+// content returns the object as kubectl get -o yaml prints it, with embedded Secrets and credentials redacted.
+func (r *row) content(w *yamlWriter, known *redact.Known) ([]byte, error) {
 	var object map[string]any
 	value := redact.Value(r.Key, r.Value)
 	isObject := utiljson.Unmarshal(value, &object) == nil && object != nil
@@ -75,6 +75,7 @@ func (r *row) content(w *yamlWriter) ([]byte, error) {
 		return fmt.Appendf(nil, "# The value of %q at revision %d is not a JSON object (%d bytes).\n",
 			r.Key, r.Revision, len(r.Value)), nil
 	}
+	redact.Credentials(object, known, redact.Hide)
 	if metadata, ok := object["metadata"].(map[string]any); ok {
 		metadata["resourceVersion"] = strconv.FormatInt(r.Revision, 10)
 	}

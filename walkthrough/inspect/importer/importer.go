@@ -65,6 +65,8 @@ type Copy struct {
 	feeds   []*feed // what Follow watches
 	logs    []*spooledLog
 	causes  *lru.Cache // by UID, the object's latest change that its dependents may react to
+
+	standIns standIns
 }
 
 const maxCauses = 200_000

@@ -60,9 +60,11 @@ func (r *fileReader) readLog(log spooledLog, in io.Reader) error {
 	size, readErr := io.Copy(&end, in)
 	text := lastLines(end, inspectedLogBytes)
 	log.cut = size > int64(len(text))
-	if !r.options.Secrets && holdsSecret(text) {
-		r.report.add(secretsInLogs, log.String())
-		text = withoutSecrets(text)
+	if !r.options.Secrets {
+		if hidden := withoutCredentials(text); !bytes.Equal(hidden, text) {
+			r.report.add(secretsInLogs, log.String())
+			text = hidden
+		}
 	}
 	var stored []byte
 	for line := range bytes.Lines(text) {
@@ -97,6 +99,13 @@ func lastLines(text []byte, limit int) []byte {
 		_, text, _ = bytes.Cut(text[len(text)-limit-1:], []byte("\n"))
 	}
 	return text
+}
+
+func withoutCredentials(text []byte) []byte {
+	if holdsSecret(text) {
+		text = withoutSecrets(text)
+	}
+	return []byte(redact.CredentialsInText(string(text), redact.Hide))
 }
 
 func holdsSecret(text []byte) (found bool) {

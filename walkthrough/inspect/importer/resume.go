@@ -84,6 +84,9 @@ func (c *Copy) reopen(ctx context.Context, db *sqlx.DB) error {
 	if err := c.recall(ctx, db); err != nil {
 		return err
 	}
+	if err := c.standIns.recall(ctx, db); err != nil {
+		return fmt.Errorf("read the hidden passwords: %w", err)
+	}
 	if c.feeds, _, err = c.discover(ctx); err != nil {
 		return fmt.Errorf("read %s: %w", c.origin(), err)
 	}

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 
@@ -9,7 +10,8 @@ import (
 	"kuberow/walkthrough/inspect/redact"
 )
 
-// removeSecretValues empties the values of a Secret, or of the Secrets embedded in another object.
+// removeSecretValues empties the values of a Secret, or of the Secrets embedded in another object, and
+// replaces the credentials that it recognizes.
 func (c *Copy) removeSecretValues(o *object) error {
 	if o.gvk.GroupKind() == secretKind {
 		c.report.add("Left out", "the values of Secrets; --include-secret-values keeps them")
@@ -23,6 +25,10 @@ func (c *Copy) removeSecretValues(o *object) error {
 	o.json = redact.ValueFunc("", o.json, remove)
 	if found {
 		c.report.add("Embedded Secrets left out; --include-secret-values keeps them", o.String())
+	}
+	if hidden := c.standIns.hide(o); !bytes.Equal(hidden, o.json) {
+		o.json = hidden
+		c.report.add("Passwords and tokens hidden; --include-secret-values keeps them", o.String())
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -44,7 +45,7 @@ func ReadKnownFunc(
 			}
 			seen[trimmed] = true
 			if with := placeholder(trimmed, revision); with != "" {
-				k.values.AddSecret(part, with)
+				k.add(part, with)
 			}
 		}
 		seen[value] = true
@@ -56,6 +57,21 @@ func ReadKnownFunc(
 		return nil, nil //nolint:nilnil // a nil Known hides nothing
 	}
 	return k, k.keepNames(ctx, db, names)
+}
+
+// add also hides a password or key in the encodings that a Matcher does not decode.
+func (k *Known) add(value, with string) {
+	const longestKey = 256 // a longer value is a file, whose lines are added by themselves
+	k.values.AddSecret(value, with)
+	trimmed := []byte(strings.TrimSpace(value))
+	if len(trimmed) < textmask.ShortestSecret || len(trimmed) > longestKey {
+		return
+	}
+	for _, form := range []string{
+		fmt.Sprintf("%x", trimmed), fmt.Sprintf("%X", trimmed), base64.RawURLEncoding.EncodeToString(trimmed),
+	} {
+		k.values.Add(textmask.Entry{Value: form, With: with, InWords: true})
+	}
 }
 
 // eachSecret visits the entries of the Secrets, the oldest first. It skips a Secret that it cannot decrypt, whose

@@ -1,0 +1,95 @@
+package importer
+
+import (
+	"context"
+	"crypto/sha256"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/jmoiron/sqlx"
+	"k8s.io/apimachinery/pkg/types"
+
+	"kuberow/walkthrough/inspect/redact"
+)
+
+// standInPrefix and a number replace a credential outside a Secret. Unlike redact.Hidden, that is one word for a shell.
+const standInPrefix = "hidden-"
+
+// standIns gives equal credentials the same number, and others another. Otherwise two revisions of a Deployment that
+// differ only in a password would become equal, and a fork would roll back to the older one. A number, unlike a hash,
+// cannot confirm a guess.
+type standIns struct {
+	mu     sync.Mutex
+	byHash map[[sha256.Size]byte]string
+	last   int
+
+	// A reopened copy takes its numbers from the stored objects, or it would record that each of them has changed.
+	stored  map[types.UID][]string
+	claimed map[string]bool
+}
+
+// hide returns an object with stand-ins for its credentials.
+func (s *standIns) hide(o *object) []byte {
+	position := -1
+	return redact.CredentialsInJSON(o.json, func(_, value string) string {
+		position++
+		return s.of(value, o.uid, position)
+	})
+}
+
+func (s *standIns) of(value string, uid types.UID, position int) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	was := ""
+	if position < len(s.stored[uid]) {
+		was = s.stored[uid][position]
+	}
+	hash := sha256.Sum256([]byte(value))
+	if s.byHash == nil {
+		s.byHash = map[[sha256.Size]byte]string{}
+	}
+	switch {
+	case s.byHash[hash] != "":
+	case was == value, standInNumber(was) > 0 && !s.claimed[was]: // an earlier release stored the value itself
+		s.claimed[was] = true
+		s.byHash[hash] = was
+	default:
+		s.last++
+		s.byHash[hash] = standInPrefix + strconv.Itoa(s.last)
+	}
+	return s.byHash[hash]
+}
+
+// standInNumber returns 0 for any other text.
+func standInNumber(text string) int {
+	digits, found := strings.CutPrefix(text, standInPrefix)
+	if n, err := strconv.Atoi(digits); found && err == nil {
+		return n
+	}
+	return 0
+}
+
+// recall reads the stand-ins of a copy's objects.
+func (s *standIns) recall(ctx context.Context, db *sqlx.DB) error {
+	rows, err := db.QueryContext(ctx, `SELECT live.uid, CAST(kv.value AS BLOB) FROM live JOIN kv USING (id)`)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	s.stored = map[types.UID][]string{}
+	s.claimed = map[string]bool{}
+	for rows.Next() {
+		var uid types.UID
+		var value []byte
+		if err := rows.Scan(&uid, &value); err != nil {
+			return err
+		}
+		redact.CredentialsInJSON(value, func(_, standIn string) string {
+			s.stored[uid] = append(s.stored[uid], standIn)
+			s.last = max(s.last, standInNumber(standIn))
+			return standIn
+		})
+	}
+	return rows.Err()
+}

@@ -1,0 +1,228 @@
+package redact
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
+)
+
+// Credentials also occur outside Secrets. These rules find the usual forms, and cannot find all.
+
+// A Replacer returns the text to put in place of a credential. name is that of its variable, field or flag.
+type Replacer func(name, value string) string
+
+// Hide is the Replacer that returns Hidden.
+func Hide(_, _ string) string { return Hidden }
+
+var credentialWords = []string{
+	"pass", "password", "passwd", "passphrase", "pwd", "_pw", "credential", "credentials", "secret", "token",
+	"apikey", "api_key", "api-key", "accesskey", "access_key", "access-key",
+	"secretkey", "secret_key", "secret-key", "privatekey", "private_key", "private-key",
+}
+
+var (
+	urlPassword   = lazyregexp.New(`://[^\s:/@"]*:([^\s/"]+)@`)
+	assignedValue = lazyregexp.New(`^(?:\\?"([^"\n]*[^"\\\n])\\?"|'([^'\n]+)'|([^\s&;"]*[^\s&;"'\\]))`)
+	// indirection matches a variable, a command substitution, a template, a mask or a path.
+	indirection = lazyregexp.New(`^(\$[({]|\$[A-Za-z_]\w*$|\{\{|<.*>$|(/[a-z\d._-]+)+/?$)`)
+
+	// By the API's conventions, a field such as tlsSecret holds the name of a Secret or of its key.
+	referenceField = lazyregexp.New(`(?i)(secret|credentials?|secret[_-]?key)$`)
+	objectName     = lazyregexp.New(`^[a-z][a-z\d./-]*$`)
+)
+
+// opaqueFields stay as they are, because they select objects, must be base64 or hold a schema's examples.
+var opaqueFields = []string{
+	"labels", "matchLabels", "selector", "nodeSelector", "binaryData", "openAPIV3Schema", "managedFields",
+}
+
+// IsCredentialName reports whether a name ends in a word such as password or token.
+func IsCredentialName(name string) bool {
+	const longestWord = len("credentials")
+	end := strings.ToLower(name[max(0, len(name)-longestWord):])
+	return slices.ContainsFunc(credentialWords, func(word string) bool { return strings.HasSuffix(end, word) })
+}
+
+// IsCredential reports whether a field is a string with a name such as password, or the value of such a variable.
+func IsCredential(object map[string]any, field string) bool {
+	_, isString := object[field].(string)
+	return isString && IsCredentialName(nameOf(object, field))
+}
+
+func nameOf(object map[string]any, field string) string {
+	if name, ok := object["name"].(string); ok && field == "value" {
+		return name
+	}
+	return field
+}
+
+// literal replaces a value unless it is a common setting, or only says where the credential is.
+func (replace Replacer) literal(name, value string) string {
+	if value == "" || value == Hidden || textmask.IsOrdinary(name, value) || indirection().MatchString(value) {
+		return value
+	}
+	return replace(name, value)
+}
+
+// CredentialsInText replaces the passwords in URLs, the values of assignments such as password=..., and JSON Web
+// Tokens.
+func CredentialsInText(text string, replace Replacer) string {
+	var found []textmask.Match
+	add := func(name string, start, end int) {
+		found = append(found, textmask.Match{Entry: textmask.Entry{Value: name}, Start: start, End: end})
+	}
+	if strings.Contains(text, "@") {
+		for _, at := range urlPassword().FindAllStringSubmatchIndex(text, -1) {
+			if !strings.HasPrefix(text[at[1]:], "sha256:") { // docker://nginx:1.27@sha256:...
+				add("password", at[2], at[3])
+			}
+		}
+	}
+	for _, at := range assignments(text) {
+		add(lastWord(text[:at.sign]), at.start, at.end)
+	}
+	if strings.Contains(text, "eyJ") {
+		for _, at := range bearer().FindAllStringIndex(text, -1) {
+			add("token", at[0], at[1])
+		}
+	}
+	if found == nil {
+		return text
+	}
+	slices.SortStableFunc(found, func(a, b textmask.Match) int { return a.Start - b.Start })
+	var out strings.Builder
+	done := 0
+	for _, f := range found {
+		start := max(f.Start, done)
+		if start >= f.End {
+			continue
+		}
+		if with := replace.literal(f.Value, text[start:f.End]); with != text[start:f.End] {
+			out.WriteString(text[done:start] + with)
+			done = f.End
+		}
+	}
+	return out.String() + text[done:]
+}
+
+// An assignment has the offsets of an equals sign, and of the value after it without its quotes.
+type assignment struct{ sign, start, end int }
+
+// assignments returns those whose name is that of a credential.
+func assignments(text string) (found []assignment) {
+	for next := 0; ; {
+		skipped := strings.IndexByte(text[next:], '=')
+		if skipped < 0 {
+			return found
+		}
+		sign := next + skipped
+		next = sign + 1
+		if !IsCredentialName(text[:sign]) {
+			continue
+		}
+		if at := assignedValue().FindStringSubmatchIndex(text[next:]); at != nil {
+			start := slices.Max([]int{at[2], at[4], at[6]}) // only one group has matched
+			end := slices.Max([]int{at[3], at[5], at[7]})
+			found = append(found, assignment{sign, next + start, next + end})
+			next += end
+		}
+	}
+}
+
+func lastWord(text string) string {
+	start := len(text)
+	for start > 0 && (textmask.IsAlphanumeric(text[start-1]) || text[start-1] == '_') {
+		start--
+	}
+	return text[start:]
+}
+
+// Credentials replaces the credentials in a decoded object, in the order of their paths, and reports whether that has
+// changed it. In variables and command lines, it also hides the values that are known.
+func Credentials(object any, known *Known, replace Replacer) bool {
+	w := credentialWalker{known: known, replace: replace}
+	w.walk(object, "")
+	return w.changes > 0
+}
+
+// CredentialsInJSON is Credentials for an encoded object. One without credentials keeps its exact bytes.
+func CredentialsInJSON(value []byte, replace Replacer) []byte {
+	w := credentialWalker{replace: replace}
+	return []byte(w.text(string(value), ""))
+}
+
+// A credentialWalker writes only what it replaces, so that others may read an object in which it replaces nothing.
+type credentialWalker struct {
+	known   *Known
+	replace Replacer
+	changes int
+}
+
+// walk takes a value and the name of the field that holds it.
+func (w *credentialWalker) walk(v any, parent string) {
+	switch v := v.(type) {
+	case map[string]any:
+		for _, field := range slices.Sorted(maps.Keys(v)) {
+			text, isString := v[field].(string)
+			if !isString && !slices.Contains(opaqueFields, field) {
+				w.walk(v[field], field)
+			}
+			if !isString {
+				continue
+			}
+			if with := w.field(v, field, parent); with != text {
+				v[field] = with
+				w.changes++
+			}
+		}
+	case []any:
+		for i, item := range v {
+			text, isString := item.(string)
+			if !isString {
+				w.walk(item, parent)
+			} else if with := w.text(text, parent); with != text {
+				v[i] = with
+				w.changes++
+			}
+		}
+	}
+}
+
+// field returns the replacement of a string field.
+func (w *credentialWalker) field(object map[string]any, field, parent string) string {
+	text, _ := object[field].(string)
+	if parent == "env" && field == "name" {
+		return text
+	}
+	if !IsCredential(object, field) {
+		return w.text(text, parent)
+	}
+	if parent != "data" && referenceField().MatchString(field) && objectName().MatchString(text) {
+		return text
+	}
+	return w.replace.literal(nameOf(object, field), text)
+}
+
+// text also looks into JSON, such as the copy of an object that kubectl apply leaves in an annotation.
+func (w *credentialWalker) text(text, parent string) string {
+	if strings.HasPrefix(text, "{") && json.Valid([]byte(text)) {
+		var object any
+		decoder := json.NewDecoder(strings.NewReader(text))
+		decoder.UseNumber()
+		_ = decoder.Decode(&object) // cannot fail: the JSON is valid
+		before := w.changes
+		w.walk(object, "")
+		if w.changes == before {
+			return text
+		}
+		return string(encode(object))
+	}
+	if parent == "env" || parent == "command" || parent == "args" {
+		text = w.known.Text(text)
+	}
+	return CredentialsInText(text, w.replace)
+}
