@@ -82,7 +82,7 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 	}
 	report, exposesSecret := judge(f, s.run)
 	if exposesSecret {
-		fmt.Fprintf(p.Out, "Warning: %s contains a Secret's value. To mask it, add --update.\n", d.path)
+		fmt.Fprintf(p.Out, "Warning: %s contains a secret. To mask it, add --update.\n", d.path)
 	}
 	if err == nil && len(report) == 0 {
 		p.printPassed(f.Requests())
@@ -113,7 +113,7 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 
 // judge compares a run with a file. Every verdict comes from here, in a replay and in an update.
 func judge(f *recording.File, run *recording.Run) (report recording.Report, exposesSecret bool) {
-	exposesSecret = f.MaskEscaped(run)
+	exposesSecret = f.MaskEscaped(run) || f.ShowsCredential(run)
 	report = f.Compare(run)
 	if len(report) > 0 && f.PassesUnmasked(run) {
 		return nil, true

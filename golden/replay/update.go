@@ -119,7 +119,14 @@ func (s *session) printUpdate(merged *recording.File, runs int) {
 		fmt.Fprintln(s.Out, recording.WithheldNotice)
 	}
 	for _, line := range merged.ExposingLines(s.run) {
-		fmt.Fprintf(s.Out, "Warning: the command on line %d contains a Secret's value, which stays in the file.\n", line)
+		fmt.Fprintf(s.Out, "Warning: the command on line %d contains a secret, which stays in the file.\n", line)
+	}
+	for _, key := range s.run.PublicPasswords() {
+		fmt.Fprintf(s.Out, "Warning: a Secret's %q is not masked elsewhere, because a name or image has the same word.\n",
+			key)
+	}
+	if merged.HasHashes() {
+		fmt.Fprintln(s.Out, "The file has hashes of secrets, from which a weak password can be guessed.")
 	}
 	fmt.Fprint(s.Out, merged.LooseOutput(s.document.path))
 	fmt.Fprintf(s.Out, "Updated %s with %s from %s. Review the changes before you commit them.\n",

@@ -70,7 +70,7 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 		words[i+1] = m.withheld.replace(hideInArgument(word, secrets))
 	}
 	step := &Step{Command: join(words), prose: f.trailer}
-	step.result = m.result([]*result{run.result(run.current(), f.rules, nil)})
+	step.result = m.result([]*result{run.result(run.current(), "", f.rules, nil)})
 	f.Steps = append(f.Steps, step)
 	f.trailer = nil
 }

@@ -188,7 +188,7 @@ func TestWhereSecretsAreMasked(t *testing.T) {
 		{"printed list", "print {kind: SecretList, items: [{stringData: {k: hunter2}}]}", hidden},
 		{"patched data", "PATCH secrets/s > [{op: add, path: /data/k, value: aHVudGVyMg==}]; print hunter2", hidden},
 		{"patched text", "PATCH secrets/s > [{op: add, path: /stringData/k, value: hunter2}]", "/k value: <secret"},
-		{"invalid base64", "PUT secrets/s > {data: {k: hunter2}}; print hunter2", "| <secret f52fbd32b2b3>"},
+		{"invalid base64", "PUT secrets/s > {data: {k: hunter2}}; print hunter2", "| <secret "},
 		{"text like base64", secret("hunter22") + "print hunter22", hidden},
 		{"Secret's label", "PUT secrets/s > {metadata: {labels: {database: shop}}}", "database: shop"},
 		{"custom resource", "PUT /apis/a.test/v1/secrets/s > {data: {k: plain}}", "k: plain"},

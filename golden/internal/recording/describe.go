@@ -247,7 +247,7 @@ func (m *masker) child(path, key string) string {
 func (m *masker) value(key string, v any) line {
 	switch v := v.(type) {
 	case secretValue:
-		return line{key: key, text: hashedSecret(v.plain), raw: v.plain, secret: true, masker: m}
+		return line{key: key, text: m.secret(v.plain), raw: v.plain, secret: true, masker: m}
 	case string:
 		if key == "spec.nodeName" {
 			return line{key: key, text: replaceKnown(m.nodes, v, m.text), raw: v, masker: m}

@@ -145,7 +145,7 @@ func keepOutput(old, merged []line, kept map[int]bool) (lines []line) {
 // also state which values are equal.
 func inherit(was, l line) line {
 	isLoose := varying.Pattern(was.text).HasHoles() || was.typed || essence(was) == essence(l)
-	if isLoose && len(was.numberedHoles()) == 0 && stillHolds(was, l) {
+	if isLoose && len(was.numberedHoles()) == 0 && stillHolds(was, l) && !spellsSecret(was, l) {
 		return was
 	}
 	if unnumbered(was.text) == unnumbered(l.text) && !slices.ContainsFunc(was.traits, isLimit) && stillHolds(was, l) {

@@ -27,6 +27,7 @@ type File struct {
 	Origin           Origin
 	Steps            []*Step
 
+	salt     string   // see secrets_salt.go
 	clients  []string // see clients.go
 	kubectls []string // the versions for which a file of format 1 or 2 has statements
 	trailer  []string // comments after the last command

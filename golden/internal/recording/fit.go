@@ -32,9 +32,9 @@ func fit(want, got line) (f filling, ok bool) {
 	if !ok {
 		return f, false
 	}
-	parts, ok := fitParts(want.parts, got.raw)
+	parts, ok := fitParts(want.parts, got)
 	f.pattern = key.pattern + value.pattern + want.parts
-	f.values = slices.Concat(key.values, value.values, each(parts, hashedSecret)) // as in Secrets of their own
+	f.values = slices.Concat(key.values, value.values, each(parts, got.masker.secret)) // as in Secrets of their own
 	return f, ok
 }
 
@@ -96,27 +96,27 @@ func asConstants(text, other string) string {
 // A secret that varies in part, such as a URL with a random password, has the length and hash of each constant part.
 var hashedPart = lazyregexp.New(`^<hashed (\d{1,9}) ([0-9a-f]+)>$`)
 
-func hashPart(text string) string {
+func (m *masker) hashPart(text string) string {
 	if text == "" {
 		return ""
 	}
-	return fmt.Sprintf("<hashed %d %s>", len(text), hash(text))
+	return fmt.Sprintf("<hashed %d %s>", len(text), m.partHash(text))
 }
 
 // fitParts returns the holes' values.
-func fitParts(parts varying.Pattern, secret string) (values []string, ok bool) {
+func fitParts(parts varying.Pattern, got line) (values []string, ok bool) {
 	if parts == "" {
 		return nil, true
 	}
 	literals, holes := parts.Split()
-	rest := secret
+	rest := got.raw
 	for i, literal := range literals {
 		m := hashedPart().FindStringSubmatch(literal)
 		if m == nil {
 			continue
 		}
 		length, _ := strconv.Atoi(m[1]) // it has few digits
-		for len(rest) >= length && rest != "" && hash(rest[:length]) != m[2] {
+		for len(rest) >= length && rest != "" && got.masker.partHash(rest[:length]) != m[2] {
 			rest = rest[1:]
 		}
 		if len(rest) < length {
@@ -125,7 +125,7 @@ func fitParts(parts varying.Pattern, secret string) (values []string, ok bool) {
 		literals[i] = rest[:length]
 		rest = rest[length:]
 	}
-	return varying.Join(literals, holes).Match(secret)
+	return varying.Join(literals, holes).Match(got.raw)
 }
 
 // fitsStatus accepts any of the recorded alternatives.

@@ -60,6 +60,8 @@ type masker struct {
 	nodes          *textmask.Matcher
 	longSecrets    *textmask.Matcher // for keys, where a word such as "admin" is a secret only by chance
 	secretValues   []string
+	credentials    []string
+	salt           string
 	versions       map[string]bool // a copy, because responses are described later, without the lock
 
 	texts, names map[string]string // already masked; a response repeats its request, and objects repeat each other
@@ -81,6 +83,7 @@ func (r *Run) masker(c *command) *masker {
 	entries := r.secrets.entries(m.clock.To, false)
 	m.secrets = matcherOf(entries)
 	m.secretValues = slices.Sorted(maps.Keys(r.secrets.keys))
+	m.credentials = slices.Collect(maps.Keys(r.secrets.credentials))
 	m.longSecrets = matcherOf(slices.DeleteFunc(entries, func(e textmask.Entry) bool { return !e.InWords }))
 	for text, seen := range r.chosen.stamps {
 		if t, err := time.Parse(time.RFC3339, text); err == nil && r.chosen.byCluster(text, seen) {
@@ -121,7 +124,7 @@ func (m *masker) mask(text string, secrets *textmask.Matcher, last stage) string
 	versions := func(rest string) string { return m.maskVersions(rest, last) }
 	times := func(rest string) string { return m.maskTimes(rest, versions) }
 	words := func(rest string) string { return replaceKnown(m.words, rest, times) }
-	return hideSecrets(text, secrets, words)
+	return m.salted(hideSecrets(text, secrets, words))
 }
 
 func (m *masker) maskTimes(text string, next stage) string {

@@ -14,6 +14,7 @@ import (
 func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	merged := *f
 	merged.clients = runs[0].clients(nil)
+	merged.salt = f.saltForUpdate()
 	var results [][]*result
 	for _, run := range runs {
 		results = append(results, run.results(&merged))
@@ -211,7 +212,7 @@ func (m *merger) line(samples []line) line {
 		l.text = string(m.numbering.Learn(texts))
 	}
 	if samples[0].secret && strings.HasPrefix(l.text, "<varies") {
-		l.parts = m.parts(each(samples, func(s line) string { return s.raw }))
+		l.parts = m.parts(each(samples, func(s line) string { return s.raw }), samples[0].masker)
 	}
 	return l
 }
@@ -230,7 +231,7 @@ func (m *merger) key(samples []string) string {
 }
 
 // parts returns "" if the secrets have nothing in common.
-func (m *merger) parts(secrets []string) varying.Pattern {
+func (m *merger) parts(secrets []string, hasher *masker) varying.Pattern {
 	pattern := varying.Learn(secrets)
 	literals, holes := pattern.Split()
 	if strings.Join(literals, "") == "" {
@@ -242,9 +243,9 @@ func (m *merger) parts(secrets []string) varying.Pattern {
 			return all[i]
 		})
 		if hole.Kind == varying.Varies && varying.Random(values) {
-			_, numbered := m.numbering.Learn(each(values, hashedSecret)).Split()
+			_, numbered := m.numbering.Learn(each(values, hasher.secret)).Split()
 			holes[i] = numbered[0]
 		}
 	}
-	return varying.Join(each(literals, hashPart), holes)
+	return varying.Join(each(literals, hasher.hashPart), holes)
 }

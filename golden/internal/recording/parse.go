@@ -121,6 +121,8 @@ func (p *parser) comment(text string) error {
 		}
 	case (words == randomKeysHeader || words == namespaceHeader) && p.step == nil:
 		p.formerSettings = append(p.formerSettings, words)
+	case p.step == nil && p.format == CurrentFormat && saltSyntax().MatchString(words):
+		p.file.salt = words[len(saltHeader):]
 	case p.step == nil && clientsSyntax().MatchString(words):
 		p.file.clients = strings.Fields(words[len(clientsHeader):])
 	case strings.HasPrefix(text, blockIndent): // after an update, it might otherwise continue a block

@@ -11,7 +11,8 @@ import (
 // A Run is what happened when the commands of a file ran once. It is safe for concurrent use.
 // Results are described only when they are needed, because a later command may reveal that a value is secret.
 type Run struct {
-	began time.Time
+	began  time.Time
+	salted sync.Map // see secrets_salt.go
 
 	mu        sync.Mutex
 	chosen    chosen
@@ -99,6 +100,10 @@ func (r *Run) Observe(e Exchange, compared bool) {
 		r.secrets.notePacked(e.Answered)
 	}
 	e.Answered = r.secrets.markBody(e.Answered, e.isSecret())
+	if !IsDiscovery(e.Path) {
+		r.secrets.learnCredentials(e.Sent)
+		r.secrets.learnCredentials(e.Answered)
+	}
 	r.secrets.learnPublic(&e)
 	r.pemFields = append(r.pemFields, pemFields(&e)...)
 	r.chosen.learn(&e, c)
@@ -158,14 +163,15 @@ func (r *Run) results(f *File) (all []*result) {
 	defer r.mu.Unlock()
 	statuses := map[string]string{}
 	for i, step := range f.commands()[:len(r.commands)] {
-		all = append(all, r.result(r.commands[i], f.rulesOf(step), statuses))
+		all = append(all, r.result(r.commands[i], f.salt, f.rulesOf(step), statuses))
 	}
 	return all
 }
 
 // result takes and updates the last status that background commands wrote to each object.
-func (r *Run) result(c *command, ignore rules, statuses map[string]string) *result {
+func (r *Run) result(c *command, salt string, ignore rules, statuses map[string]string) *result {
 	m := r.masker(c)
+	m.salt = salt
 	described := result{output: m.output(), exit: c.exit, afterPacked: c.afterPacked}
 	for _, l := range described.output {
 		described.printed = append(described.printed, l.marked("|"))

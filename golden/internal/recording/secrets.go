@@ -29,6 +29,8 @@ type secrets struct {
 	decoded    map[string]bool // the passwords of URLs, without their escapes
 	// released is like keys, for the values of Helm releases. Only output hides those; see secrets_packed.go.
 	released map[string]string
+	// credentials is like keys, for the passwords outside Secrets; see secrets_credentials.go.
+	credentials map[string]string
 
 	readPacked bool // see secrets_packed.go
 }
@@ -37,6 +39,7 @@ func newSecrets() secrets {
 	return secrets{
 		keys: map[string]string{}, public: map[string]time.Time{},
 		nestedOnly: map[string]string{}, decoded: map[string]bool{}, released: map[string]string{},
+		credentials: map[string]string{},
 	}
 }
 
@@ -187,14 +190,23 @@ func matcherOf(entries []textmask.Entry) *textmask.Matcher {
 	return &m
 }
 
-func (s *secrets) entries(at time.Time, inOutput bool) (entries []textmask.Entry) {
-	forms := map[string]string{}
+func (s *secrets) entries(at time.Time, inOutput bool) []textmask.Entry {
 	keys := map[string]string{}
 	if inOutput {
 		maps.Copy(keys, s.released)
 	}
 	maps.Copy(keys, s.nestedOnly)
 	maps.Copy(keys, s.keys)
+	entries := s.entriesOf(keys, at, inOutput)
+	if len(s.credentials) == 0 {
+		return entries
+	}
+	return append(s.entriesOf(s.credentialsBeyond(entries), at, inOutput), entries...) // a later entry wins
+}
+
+// entriesOf takes the key of each value.
+func (s *secrets) entriesOf(keys map[string]string, at time.Time, inOutput bool) (entries []textmask.Entry) {
+	forms := map[string]string{}
 	for _, value := range slices.Sorted(maps.Keys(keys)) {
 		if since, found := s.public[value]; found && !since.After(at) {
 			continue

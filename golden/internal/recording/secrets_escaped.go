@@ -15,7 +15,9 @@ func hideEscaped(text string, known *textmask.Matcher, next stage) string {
 func (f *File) MaskEscaped(run *Run) (found bool) {
 	run.mu.Lock()
 	defer run.mu.Unlock()
-	known := run.secrets.replacer(time.Now(), false)
+	older := run.secrets
+	older.credentials = nil // PassesUnmasked compares those as they are
+	known := older.replacer(time.Now(), false)
 	decoded := &textmask.Matcher{}
 	for value := range run.secrets.decoded {
 		decoded.Add(textmask.Entry{Value: value, With: hashedSecret(value)})

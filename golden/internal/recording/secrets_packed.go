@@ -62,18 +62,23 @@ func (r *Run) ReadPacked() bool {
 	return r.secrets.readPacked
 }
 
-// PassesUnmasked reports whether a file matches a run if the values of Helm releases are left readable, as they are
-// in the files of earlier versions.
+// PassesUnmasked reports whether a file matches a run if the passwords outside Secrets are left readable, or the values
+// of Helm releases too, as they are in the files of earlier versions.
 func (f *File) PassesUnmasked(run *Run) bool {
-	swap := func(with map[string]string) (was map[string]string) {
+	swap := func(values *map[string]string, with map[string]string) (was map[string]string) {
 		run.mu.Lock()
 		defer run.mu.Unlock()
-		was = run.secrets.released
-		run.secrets.released = with
+		was = *values
+		*values = with
 		return was
 	}
-	released := swap(map[string]string{})
-	defer swap(released)
+	credentials := swap(&run.secrets.credentials, map[string]string{})
+	defer swap(&run.secrets.credentials, credentials)
+	if len(credentials) > 0 && len(f.Compare(run)) == 0 {
+		return true
+	}
+	released := swap(&run.secrets.released, map[string]string{})
+	defer swap(&run.secrets.released, released)
 	return len(released) > 0 && len(f.Compare(run)) == 0
 }
 

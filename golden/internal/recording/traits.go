@@ -95,7 +95,7 @@ func randomValues(want, got line) map[string]string {
 	switch {
 	case want.parts != "":
 		f.pattern = want.parts
-		f.values, _ = fitParts(want.parts, got.raw)
+		f.values, _ = fitParts(want.parts, got)
 	case got.secret:
 		f.pattern = varying.Pattern(want.text)
 		f.values, _ = f.pattern.Match(got.raw)
@@ -106,7 +106,7 @@ func randomValues(want, got line) map[string]string {
 	_, holes := f.pattern.Split()
 	for i, value := range f.values {
 		if holes[i].Number != "" {
-			byHole[holes[i].String()] = value
+			byHole[holes[i].String()] = got.masker.withCredentials(value)
 		}
 	}
 	return byHole
@@ -132,7 +132,7 @@ func escapings(want, got line) (traits []string) {
 		return nil
 	}
 	for _, value := range got.masker.secretValues {
-		placeholder := hashedSecret(value)
+		placeholder := got.masker.secret(value)
 		if !strings.Contains(want.text, placeholder) {
 			continue
 		}
@@ -145,8 +145,9 @@ func escapings(want, got line) (traits []string) {
 	}
 	for _, o := range got.masker.secrets.FindEscapedInLine(got.raw) {
 		spelling := got.raw[o.Start:o.End]
-		trait := o.With + " is escaped as " + hashedSecret(spelling)
-		if strings.Contains(want.text, o.With) && !got.masker.secrets.Has(spelling) && !slices.Contains(traits, trait) {
+		with := got.masker.salted(o.With)
+		trait := with + " is escaped as " + got.masker.secret(spelling)
+		if strings.Contains(want.text, with) && !got.masker.secrets.Has(spelling) && !slices.Contains(traits, trait) {
 			traits = append(traits, trait)
 		}
 	}

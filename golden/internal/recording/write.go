@@ -37,11 +37,15 @@ func (f *File) String() string {
 	if len(f.clients) > 0 {
 		lines = append(lines, clientsHeader+strings.Join(f.clients, " "))
 	}
+	settings := len(lines)
 	for i, s := range f.Steps {
 		if i > 0 && len(f.Steps[i-1].requests) > 0 && !slices.Contains(s.prose, "") {
 			lines = append(lines, "")
 		}
 		lines = append(lines, s.lines()...)
+	}
+	if f.salt != "" && slices.ContainsFunc(lines, anyHash().MatchString) {
+		lines = slices.Insert(lines, settings, saltHeader+f.salt)
 	}
 	return strings.Join(append(lines, f.trailer...), "\n") + "\n"
 }
