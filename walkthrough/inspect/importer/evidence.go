@@ -9,14 +9,15 @@ import (
 )
 
 // evidence decides what one file proves. A file does not record the command that wrote it, so a list is assumed to
-// be that of whole namespaces: nothing distinguishes the output of kubectl get -l.
+// be that of whole namespaces, unless it shows signs of kubectl get -l (selector.go).
 type evidence struct {
 	*Copy
 	path    string
 	items   map[scope]bool // of the list that is being read
 	lists   map[scope]bool
 	singles map[scope]bool
-	problem string // why the file may have lost objects
+	signs   selectorSigns // of the list that is being read
+	problem string        // why the file may have lost objects
 }
 
 func (c *Copy) newEvidence(path string) *evidence {
@@ -29,6 +30,7 @@ func (e *evidence) object(o dump.Object) {
 	case o.Kind == "":
 	case o.InList:
 		e.items[s] = true
+		e.signs.add(o)
 	default:
 		e.singles[s] = true
 	}
@@ -53,6 +55,7 @@ func (e *evidence) list(l dump.List) {
 	if l.Continued {
 		e.problem = "a list is only the first page of a response"
 	}
+	e.checkSelector(l)
 	clear(e.items)
 }
 
