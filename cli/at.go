@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -50,7 +51,7 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	if err != nil {
 		return err
 	}
-	if err := warnAboutImport(c, dir, m, command); err != nil {
+	if err := warnAboutMoment(c, dir, m, command); err != nil {
 		return err
 	}
 	temporary, err := os.MkdirTemp("", "kuberow-at-")
@@ -80,13 +81,20 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	return runOnCopy(c, run, cluster, fmt.Sprint("at ", m.Revision))
 }
 
-func warnAboutImport(c *cobra.Command, dir string, m datadir.Moment, command []string) error {
+// warnAboutMoment takes no command for a fork.
+func warnAboutMoment(c *cobra.Command, dir string, m datadir.Moment, command []string) error {
 	db, err := datadir.OpenToRead(dir)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
 	notices, err := noticesAt(c.Context(), db, m, command)
+	printNotices(c, notices)
+	// The copy of at runs no pods, so only SQL can read its files.
+	if err != nil || command != nil && !strings.Contains(strings.Join(command, " "), "volume_file") {
+		return err
+	}
+	notices, err = datadir.MomentNotices(c.Context(), db, m.Revision)
 	printNotices(c, notices)
 	return err
 }

@@ -29,7 +29,7 @@ REVISION_OR_TIME is ` + moments + `.`,
 				if err != nil {
 					return err
 				}
-				if err := warnAboutImport(c, dir, m, nil); err != nil {
+				if err := warnAboutMoment(c, dir, m, nil); err != nil {
 					return err
 				}
 				revision = m.Revision
@@ -37,6 +37,11 @@ REVISION_OR_TIME is ` + moments + `.`,
 			if err := datadir.Fork(c.Context(), dir, args[0], revision); err != nil {
 				return err
 			}
+			notices, err := datadir.ForkNotices(c.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			printNotices(c, notices)
 			if !start {
 				fmt.Fprintf(c.OutOrStdout(), "Created a fork in %s. Start it with: kuberow serve --data-dir %s --secure-port 0\n",
 					args[0], screen.QuotePath(args[0]))

@@ -49,10 +49,11 @@ func snapshotSave() *cobra.Command {
 	c := &cobra.Command{
 		Use: "save FILE", Short: "Save a snapshot of a running or stopped cluster", Args: oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
-			unsaved, err := nodes.SaveSnapshot(c.Context(), dir, args[0], pauseInChild)
+			unsaved, notices, err := nodes.SaveSnapshot(c.Context(), dir, args[0], pauseInChild)
 			if err != nil {
 				return err
 			}
+			printNotices(c, notices)
 			if err := datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout()); err != nil || len(unsaved) == 0 {
 				return err
 			}
@@ -73,8 +74,9 @@ func snapshotRestore() *cobra.Command {
 afterward. With --pki, existing kubeconfigs and tokens stay valid; otherwise the cluster generates
 new keys when it first starts.
 
-Running clients may have seen revisions that are newer than the snapshot. Use --bump-revision and
---mark-compacted to make them list again. This discards the earlier history.`,
+Running clients may have seen revisions that are newer than the snapshot. With --pki, revisions
+therefore continue beyond those, so that such clients list again. --bump-revision and
+--mark-compacted set the amount, and discard the earlier history.`,
 		Example: "  kuberow snapshot restore monday.db --data-dir again --pki .kuberow/pki\n  kuberow serve --data-dir again",
 		Args:    oneFile,
 		RunE: func(c *cobra.Command, args []string) error {

@@ -14,7 +14,7 @@ import (
 // gone. Both are done to a store whose node does not run.
 
 // Restore makes a store that came out of a snapshot file a new cluster of one member. bump is BeginAnew's.
-func Restore(ctx context.Context, s *sqlstore.Store, bump int64) error {
+func Restore(ctx context.Context, s *sqlstore.Store, bump sqlstore.Bump) error {
 	log, _, _, err := load(s)
 	if err != nil {
 		return fmt.Errorf("restore cluster: %w", err)

@@ -73,7 +73,7 @@ func TestASnapshotFileBeginsACluster(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "cluster.db")
 		s, err := sqlstore.OpenRestored(t.Context(), saved, path, sqlstore.Options{})
 		must(t, err)
-		must(t, Restore(t.Context(), s, bump))
+		must(t, Restore(t.Context(), s, sqlstore.Bump{Revisions: bump}))
 		must(t, s.Close())
 		s = storetest.OpenWith(t, sqlstore.Options{Path: path})
 		again := start(t, s, Options{})

@@ -142,6 +142,6 @@ func TestSparedHistoryCanBeDiscarded(t *testing.T) {
 
 	tx, err := d.Begin(t.Context())
 	must(t, err)
-	must(t, errors.Join(tx.BeginAnew(100), tx.Commit())) // as a restore with --mark-compacted does
+	must(t, errors.Join(tx.BeginAnew(sqlstore.Bump{Revisions: 100}), tx.Commit())) // as a restore with --mark-compacted does
 	wantValues("3")
 }

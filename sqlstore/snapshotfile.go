@@ -158,13 +158,26 @@ func copyFile(from, to string, size int64) error {
 	return errors.Join(err, out.Close())
 }
 
+// A Bump is a jump in the revisions of a restored cluster.
+type Bump struct {
+	Revisions   int64
+	KeepHistory bool // for the readers of kv; the API refuses the earlier revisions either way
+}
+
 // BeginAnew makes the key space that of another cluster: members of the old one refuse it. The revision goes up by bump, and what is before
 // then counts as compacted, so that nobody who has seen more of the old cluster than is left takes an old object for a new one.
-func (tx *Tx) BeginAnew(bump int64) error {
-	if bump > 0 {
-		tx.st.revision += bump
+func (tx *Tx) BeginAnew(bump Bump) error {
+	if bump.Revisions > 0 {
+		history, err := oldestRevision(tx.s.writer, tx.st.compact)
+		if err != nil {
+			return wrap("read where history begins", err)
+		}
+		tx.st.revision += bump.Revisions
 		tx.st.compact = tx.st.revision
-		if err := tx.setHistory(tx.st.compact); err != nil {
+		if !bump.KeepHistory {
+			history = tx.st.compact
+		}
+		if err := tx.setHistory(history); err != nil {
 			return wrap("write where history begins", err)
 		}
 	}

@@ -107,6 +107,17 @@ type RestoreOptions struct {
 	PKI           string // directory with the keys of the old cluster; "" for new ones
 }
 
+// bump keeps a client of the old cluster, which can connect only if the keys are kept, from resuming a watch at a
+// revision that the new cluster uses again. How far the old one got is unknown, but no cluster averages a write per
+// millisecond. The age also puts a second restore of a snapshot beyond the first.
+func (o RestoreOptions) bump(age time.Duration) sqlstore.Bump {
+	const margin = 1_000_000 // the old cluster's clock may have been ahead
+	if o.BumpRevision > 0 || o.PKI == "" {
+		return sqlstore.Bump{Revisions: o.BumpRevision}
+	}
+	return sqlstore.Bump{Revisions: margin + max(0, age.Milliseconds()), KeepHistory: true}
+}
+
 // RestoreSnapshot makes a new cluster of one member out of a snapshot.
 func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 	if packed := readCompressed(path); packed != nil {
@@ -140,7 +151,7 @@ func RestoreSnapshot(ctx context.Context, path string, o RestoreOptions) error {
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(raftlog.Restore(ctx, store, o.BumpRevision), store.Close()); err != nil {
+		if err := errors.Join(raftlog.Restore(ctx, store, o.bump(time.Since(s.Newest))), store.Close()); err != nil {
 			return err
 		}
 		if err := installViews(ctx, restored); err != nil {

@@ -22,9 +22,12 @@ import (
 )
 
 // SaveSnapshot is datadir.SaveSnapshot with the volumes that the cluster has on Docker. It saves what it can, and
-// returns a line about each volume that the snapshot lacks.
-func SaveSnapshot(ctx context.Context, dir, path string, pause docker.Pauser) (unsaved []string, err error) {
-	err = datadir.SaveSnapshot(ctx, dir, path, func(db *sqlx.DB) error {
+// returns a line about each volume that the snapshot lacks, and its datadir.SnapshotNotices.
+func SaveSnapshot(ctx context.Context, dir, path string, pause docker.Pauser) (unsaved, notices []string, err error) {
+	err = datadir.SaveSnapshot(ctx, dir, path, func(db *sqlx.DB) (err error) {
+		if notices, err = datadir.SnapshotNotices(ctx, db); err != nil {
+			return err
+		}
 		s := &volumeSaver{db: db, pause: pause, results: map[string]error{}}
 		if err := s.saveArchives(ctx, datadir.ArchiveDir(datadir.FirstDir(dir))); err != nil {
 			return err
@@ -35,7 +38,7 @@ func SaveSnapshot(ctx context.Context, dir, path string, pause docker.Pauser) (u
 		unsaved = s.describeUnsaved()
 		return ctx.Err()
 	})
-	return unsaved, err
+	return unsaved, notices, err
 }
 
 type volumeSaver struct {

@@ -207,7 +207,12 @@ func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error
 
 // batch commits the next requests.
 func (e *exporter) batch(ctx context.Context, db *sqlx.DB, newest int64) error {
-	last := min(newest, e.revision+commitsAtOnce)
+	var next int64 // a restore can leave a gap of billions of revisions
+	err := db.GetContext(ctx, &next, `SELECT coalesce(min(mod_revision), ?) FROM kv WHERE mod_revision > ?`, newest, e.revision)
+	if err != nil {
+		return fmt.Errorf("find the revision after %d: %w", e.revision, err)
+	}
+	last := min(newest, next+commitsAtOnce-1)
 	rows, err := e.read(ctx, db, `SELECT `+columns+` FROM kv `+joined+` WHERE kv.mod_revision > ? AND kv.mod_revision <= ? ORDER BY kv.id`, e.revision, last)
 	if err != nil {
 		return fmt.Errorf("read revisions %d to %d: %w", e.revision+1, last, err)
