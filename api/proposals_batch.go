@@ -180,6 +180,8 @@ func (b *batch) refuse(ctx context.Context, cause sqlstore.Outcome) error {
 	reason := fmt.Sprintf("not applied, because proposal %d was refused (%.200s); "+
 		"SQLite does not tell where a transaction ends, so writes that are pending together are judged together",
 		cause.ID, cause.Refusal)
+	// Plain sqlite3 has returned by now. The reason stays out of the log, because it may quote a Secret.
+	b.server.Logger.Warn("refused an SQL write; see the table proposal", "id", cause.ID, "key", cause.Key)
 	outcomes := []sqlstore.Outcome{cause}
 	b.queue = slices.DeleteFunc(b.queue, func(s statement) bool {
 		if !s.deletes && !slices.Contains(s.ids, cause.ID) {

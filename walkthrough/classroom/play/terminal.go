@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"syscall"
@@ -84,6 +86,17 @@ func (d *Desk) startFor(t Terminal) (start, error) {
 	return d.startOf(cmp.Or(t.Shell, usualShell()), t.Prompt)
 }
 
+// warnOfOwnKubeconfig is for an interactive shell, which keeps the user's home directory.
+func warnOfOwnKubeconfig(out io.Writer) {
+	home, err := os.UserHomeDir()
+	if err == nil {
+		_, err = os.Stat(filepath.Join(home, ".kube", "config"))
+	}
+	if err == nil {
+		_, _ = fmt.Fprintln(out, "In this shell, a client that ignores KUBECONFIG uses your own ~/.kube/config.")
+	}
+}
+
 // Terminal gives the terminal of this process to a shell, and returns when that has ended, however it did.
 func (d *Desk) Terminal(ctx context.Context, t Terminal) error {
 	d.reportRestartedScripts(ctx)
@@ -94,6 +107,9 @@ func (d *Desk) Terminal(ctx context.Context, t Terminal) error {
 	shell, err := d.Shell(ctx, t)
 	if err != nil {
 		return err
+	}
+	if t.Command == nil {
+		warnOfOwnKubeconfig(os.Stderr)
 	}
 	shell.Stdin, shell.Stdout, shell.Stderr = os.Stdin, os.Stdout, os.Stderr
 	defer keep(os.Stdin)() // a shell that was killed leaves the terminal as it was while one typed
