@@ -32,7 +32,10 @@ func (r *Recollection) Compare(known *Known, key string, shown, stored []byte) {
 		return text
 	})
 	rewriteMessages(shown, inEvent, func(field, text string) string {
-		isExplained := func(plain string) bool { return known.Text(plain) == text }
+		isExplained := func(plain string) bool {
+			hidden := known.Text(plain)
+			return hidden == text || CredentialsInText(hidden, Hide) == text
+		}
 		if strings.Contains(text, Hidden) && !slices.ContainsFunc(texts[field], isExplained) {
 			r.note(key, field, text, texts[field])
 		}
