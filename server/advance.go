@@ -17,3 +17,18 @@ func Advance(c *Cluster, by time.Duration) error {
 	})
 	return c.turns.ctx.Err()
 }
+
+// RestsFor reports whether only periodic work, such as heartbeats, is scheduled in a deterministic cluster for some
+// time. Unless a client acts, no program in a pod runs then, and no controller returns to an object.
+func RestsFor(c *Cluster, d time.Duration) bool {
+	if c.turns == nil {
+		return false
+	}
+	c.turns.lock("")
+	defer c.turns.mu.Unlock()
+	simulator := c.leader.Simulator.Load()
+	if simulator == nil || simulator.AwaitsAPI() {
+		return false
+	}
+	return !c.leader.Runner.Load().HasTimerUntil(c.turns.fake.Now().Add(d))
+}

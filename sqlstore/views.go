@@ -17,6 +17,22 @@ func (s *Store) WithWriter(ctx context.Context, f func(ctx context.Context, db *
 	if s.closed {
 		return newError(CodeClosed, "change views: the store is closed")
 	}
-	defer s.closeIdleTableReaders()
+	before, err := s.schemaCookie()
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if after, err := s.schemaCookie(); err != nil || after != before {
+			s.closeIdleTableReaders()
+		}
+	}()
 	return f(ctx, s.writer.c)
+}
+
+// schemaCookie returns the number that SQLite increments with each change of the schema.
+func (s *Store) schemaCookie() (cookie int64, err error) {
+	if err := s.writer.get(`PRAGMA schema_version`, nil, &cookie); err != nil {
+		return 0, wrap("read the schema's version", err)
+	}
+	return cookie, nil
 }

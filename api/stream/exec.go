@@ -59,8 +59,7 @@ func (h *Handler) command(w http.ResponseWriter, r *http.Request, info *request.
 		spdy.ServeHTTP(w, r)
 		return nil
 	}
-	location, transport, done := h.local.serve(spdy)
-	defer done()
+	location, transport := servePipes(spdy)
 	proxy.NewStreamTranslatorHandler(location, transport, 0, proxy.Options{
 		Stdin: options.Stdin, Stdout: options.Stdout, Stderr: options.Stderr, Tty: options.TTY,
 	}).ServeHTTP(w, r)

@@ -31,8 +31,6 @@ type Handler struct {
 	Authorizer authorizer.Authorizer // asked again for create when a WebSocket GET opens a shell
 	Fail       func(w http.ResponseWriter, r *http.Request, err error)
 
-	local pipeServer // serves SPDY to the WebSocket v5 translator
-
 	proxied atomic.Uint32 // requests to the proxies of Services
 }
 

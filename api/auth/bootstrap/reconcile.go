@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -146,6 +147,9 @@ func merged(have, want map[string]string) map[string]string {
 
 // covering adds the rules that have does not cover.
 func covering(have, want []rbacv1.PolicyRule) []rbacv1.PolicyRule {
+	if reflect.DeepEqual(have, want) { // the usual case, for which Covers would compare all pairs of rules
+		return have
+	}
 	_, missing := validation.Covers(have, want)
 	return append(have, missing...)
 }

@@ -188,3 +188,14 @@ func (r *Runner) Next() (next time.Time) {
 	}
 	return next
 }
+
+// HasTimerUntil reports whether a key that RunUntilQuiet has left is due by a time. Unlike Next, it ignores
+// Controller.Every.
+func (r *Runner) HasTimerUntil(end time.Time) bool {
+	return slices.ContainsFunc(r.loops, func(l *loop) bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		isWaiting := len(l.woken) > 0 || len(l.isDue) > 0 || len(l.blocked.rows) > 0
+		return !l.stopped.Load() && (isWaiting || !l.earliest.IsZero() && !l.earliest.After(end))
+	})
+}

@@ -117,6 +117,12 @@ func (r *Runtime) Advance() { r.kernel.Do(nil) }
 // AwaitRequests waits for the responses to the pods' current API requests, which a move of the clock could time out.
 func (r *Runtime) AwaitRequests(ctx context.Context) error { return r.kernel.AwaitTimedCalls(ctx) }
 
+// AwaitsAPI reports whether a program waits for the API server, as during a watch. No timer shows when it continues.
+func (r *Runtime) AwaitsAPI() (waits bool) {
+	r.kernel.Inspect(func() { waits = r.kernel.HasCalls() || len(r.apiCalls) > 0 })
+	return waits
+}
+
 // Jump announces that the clock is about to be moved forward by d, in several increments. Scripts that would make that
 // slow skip a part of it. Jump(0) marks the end; other calls before then have no effect.
 func (r *Runtime) Jump(d time.Duration) {

@@ -1,24 +1,18 @@
 package lab
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
 	"time"
 
-	"kuberow/internal/base/process"
 	"kuberow/walkthrough/classroom/internal/manifests"
-	"kuberow/walkthrough/classroom/manifestgrade"
 	"kuberow/walkthrough/classroom/submission"
 )
 
@@ -146,59 +140,6 @@ func abreast(n int, do func(i int)) {
 		})
 	}
 	work.Wait()
-}
-
-// judged gives the verdict of a process, or says why there is none.
-func judged(ctx context.Context, each time.Duration, t *task) (v verdict) {
-	h := &v.Handin
-	var say, wrong bytes.Buffer
-	err := func() error {
-		self, err := os.Executable()
-		if err != nil {
-			return err
-		}
-		text, err := json.Marshal(t)
-		if err != nil {
-			return err
-		}
-		ctx, cancel := context.WithTimeout(ctx, each)
-		defer cancel()
-		cmd := exec.Command(self, JudgeCommand...)
-		cmd.Stdin = bytes.NewReader(text)
-		cmd.Stdout = &say
-		cmd.Stderr = &wrong
-		return errors.Join(process.Run(ctx, cmd, process.Options{}), ctx.Err())
-	}()
-	ended := new(exec.ExitError)
-	last, unreadable := lastVerdict(&say)
-	switch {
-	case unreadable == nil: // even if the process then exceeded a limit
-		return last
-	case errors.Is(err, context.DeadlineExceeded):
-		h.Refused = fmt.Sprintf(timedOut+" after %s; increase --timeout", each)
-	case errors.As(err, &ended) && ended.ExitCode() == outOfRoom:
-		h.Refused = fmt.Sprintf(outOfMemory+"; the limit is %d MB", maxMemory>>20)
-	case errors.As(err, &ended) && ended.ExitCode() == manifestgrade.ExitTooManyPods:
-		h.Refused = fmt.Sprintf("it exceeds the limit of %d pods", manifestgrade.MaxPods)
-	case err != nil:
-		first, _, _ := strings.Cut(wrong.String(), "\n")
-		h.Refused = submission.CheckerFailed + said(cmp.Or(first, err.Error()))
-	default:
-		h.Refused = submission.CheckerFailed + unreadable.Error()
-	}
-	return v
-}
-
-// lastVerdict returns the last complete one. A process may write its points before it has finished the feedback.
-func lastVerdict(output io.Reader) (last verdict, err error) {
-	decoder := json.NewDecoder(output)
-	if err := decoder.Decode(&last); err != nil {
-		return verdict{}, err
-	}
-	if final := new(verdict); decoder.Decode(final) == nil {
-		last = *final
-	}
-	return last, nil
 }
 
 // JudgeCommand is how this program is told to call Judge.

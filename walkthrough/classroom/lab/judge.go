@@ -58,6 +58,11 @@ type verdict struct {
 	// Doubt is a mistake in the lab if the submission is a right answer.
 	Doubt string
 
+	// Final is false for the points that a process writes before it has finished the feedback.
+	Final bool
+	// Reusable means that the process can take another task.
+	Reusable bool
+
 	out io.Writer // where the process writes it
 }
 
@@ -70,18 +75,39 @@ const (
 	outOfMemory = "grading ran out of memory"
 )
 
-// Judge does the task of one process.
+// Judge does the tasks of one process, until its input ends.
 func Judge(ctx context.Context, in io.Reader, out io.Writer) error {
 	go watchMemory(ctx)
-	var t task
-	if err := json.NewDecoder(in).Decode(&t); err != nil {
-		return fmt.Errorf("read the grading request: %w", err)
+	for tasks := json.NewDecoder(in); tasks.More(); {
+		var t task
+		if err := tasks.Decode(&t); err != nil {
+			return fmt.Errorf("read the grading request: %w", err)
+		}
+		v := verdict{out: out}
+		err := t.run(ctx, &v)
+		if err != nil {
+			v.Handin.Refused = said(err.Error())
+		}
+		v.Final = true
+		v.Reusable = t.Manifests != nil && err == nil && isTidy()
+		if err := json.NewEncoder(out).Encode(&v); err != nil {
+			return err
+		}
 	}
-	v := verdict{out: out}
-	if err := t.run(ctx, &v); err != nil {
-		v.Handin.Refused = said(err.Error())
+	return nil
+}
+
+// isTidy reports whether the last task has left nothing that could take time or much memory from the next one.
+func isTidy() bool {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/sched/goroutines/runnable:goroutines"}}
+	for range 20 {
+		time.Sleep(time.Millisecond) // the cluster's connections are still closing
+		metrics.Read(samples)
+		if samples[1].Value.Uint64() == 0 { // there is one processor, so no other goroutine is running either
+			return samples[0].Value.Uint64() < maxMemory/8
+		}
 	}
-	return json.NewEncoder(out).Encode(&v)
+	return false
 }
 
 // watchMemory ends the process before it can harm its neighbours.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -21,8 +22,8 @@ import (
 	"kuberow/walkthrough/classroom/play"
 )
 
-// A lab with "manifests: true" is answered with files. Its setup runs once, here. Each submission then gets a process
-// of its own (judge.go), in which package manifestgrade applies it to a copy of that cluster.
+// A lab with "manifests: true" is answered with files. Its setup runs once, here. Each submission then goes to a
+// worker (workers.go), in which package manifestgrade applies it to a copy of that cluster.
 
 // ManifestTimeout is the default time limit for one student's manifests.
 const ManifestTimeout = 2 * time.Minute
@@ -184,6 +185,8 @@ func (l *Lab) runManifestTasks(
 	if err != nil {
 		return nil, fmt.Errorf("set up lab %s: %w", l.Name, err)
 	}
+	var pool workerPool
+	defer pool.close()
 	return judgeAll(ctx, len(tasks), progress, func(i int) verdict {
 		t := tasks[i]
 		if t.Submission.Refused != "" {
@@ -192,7 +195,7 @@ func (l *Lab) runManifestTasks(
 		t.Start = start
 		t.Dir = filepath.Join(dir, fmt.Sprint(i))
 		defer func() { _ = os.RemoveAll(t.Dir) }()
-		v := judged(ctx, each, &task{Lab: l.Name, Files: l.files, Checking: l.checking, Manifests: &t})
+		v := pool.judge(ctx, each, &task{Lab: l.Name, Files: l.files, Checking: l.checking, Manifests: &t})
 		v.Handin.Student = t.Submission.Student
 		return v
 	})
@@ -222,26 +225,33 @@ func (l *Lab) forManifests() *manifestgrade.Lab {
 	for _, name := range starters {
 		parsing.Starters = append(parsing.Starters, l.files[name])
 	}
-	return &manifestgrade.Lab{
+	described := &manifestgrade.Lab{
 		Name: l.Name, Parsing: parsing, Images: l.Images, Names: l.Names, Steps: l.Steps, Criteria: l.automaticCriteria(),
 		Nodes:     l.Nodes,
 		Query:     string(l.files["grade.sql"]),
 		WithFiles: func(d *play.Desk, do func() error) error { return l.attempt("").within(d, starters, do) },
-		RunQuery: func(ctx context.Context, db *sqlx.DB) (results []manifestgrade.Result, err error) {
-			rows, err := l.attempt("").withQuery(ctx, db, nil)
-			for _, r := range rows {
-				results = append(results, manifestgrade.Result{
-					Criterion: r.Criterion, Points: r.worth(), Passed: r.Passed, Seen: r.Seen, Hint: r.Hint,
-				})
-			}
-			return results, err
-		},
 	}
+	if l.files["grade.sql"] != nil {
+		described.RunQuery = l.runManifestQuery
+	}
+	return described
 }
 
-// judgeManifests is the work of one student's process. It writes a first verdict as soon as the points are final.
+func (l *Lab) runManifestQuery(ctx context.Context, db *sqlx.DB) (results []manifestgrade.Result, err error) {
+	rows, err := l.attempt("").withQuery(ctx, db, nil)
+	for _, r := range rows {
+		results = append(results, manifestgrade.Result{
+			Criterion: r.Criterion, Points: r.worth(), Passed: r.Passed, Seen: r.Seen, Hint: r.Hint,
+		})
+	}
+	return results, err
+}
+
+// judgeManifests is a worker's task for one student. It writes a first verdict as soon as the points are final.
 func (l *Lab) judgeManifests(ctx context.Context, t *manifestgrade.Task, v *verdict) error {
-	// The process is short-lived, so it collects garbage rarely, until it nears its memory limit.
+	// A deterministic cluster does one thing at a time, so more threads would only pass its goroutines around.
+	runtime.GOMAXPROCS(1)
+	// The heap is small, so the process collects garbage rarely, until it nears its memory limit.
 	debug.SetGCPercent(400)
 	debug.SetMemoryLimit(maxMemory * 3 / 4)
 	report, err := t.Grade(ctx, l.forManifests(), func(early manifestgrade.Report) error {

@@ -28,15 +28,15 @@ func (r *review) diagnose(ctx context.Context) error {
 	if r.diagnosed {
 		return nil
 	}
+	var idle []string
+	if err := r.db.SelectContext(ctx, &idle, idleAutoscalersSQL); err != nil {
+		return err
+	}
 	report, err := diagnose.Run(ctx, r.db, diagnose.Options{Logs: true})
 	if err == nil {
 		r.causes, err = r.withDescribedPorts(ctx, report.Findings)
 	}
 	if err != nil {
-		return err
-	}
-	var idle []string
-	if err := r.db.SelectContext(ctx, &idle, idleAutoscalersSQL); err != nil {
 		return err
 	}
 	if len(r.causes) > len(idle) {

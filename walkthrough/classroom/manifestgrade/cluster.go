@@ -58,6 +58,7 @@ type planTrial struct {
 	failures map[string]failure // by criterion of lab.yaml
 
 	hasPods     bool
+	rests       bool               // after the lab's steps; see isAtRest
 	ahead       string             // the database of the run that looked ahead, if there was one
 	failedAhead []imagemodel.Guess // the reports of FailedAlone in that run
 	crashes     []crash            // that it found
@@ -91,6 +92,7 @@ func (l *Lab) SetUp(ctx context.Context, dir string, run func(*play.Desk) error)
 func (l *Lab) openIsolated(ctx context.Context, t *planTrial) (*play.Desk, error) {
 	return play.Open(ctx, play.Options{
 		Dir: t.dir, Begin: t.start, PodSimulation: server.SimulateFull, Restricted: true,
+		OwnsProcess: t.start != "", // the setup runs in the process of the user's command
 		Config: func(c *server.Config) {
 			c.Deterministic = "lab"
 			c.Isolated = true
@@ -130,6 +132,10 @@ func (t *planTrial) play(ctx context.Context, l *Lab, finish func(*planTrial, *p
 	t.failures = map[string]failure{}
 	return l.WithFiles(d, func() error {
 		if err := t.runSteps(ctx, l, d); err != nil {
+			return err
+		}
+		var err error
+		if t.rests, err = isAtRest(ctx, d); err != nil {
 			return err
 		}
 		if err := t.judgeCriteria(ctx, l, d, false); err != nil {
@@ -286,6 +292,9 @@ func limitPods(ctx context.Context, db *sqlx.DB) (stop func() int) {
 
 // grade queries the stopped cluster's own file. This process wrote it, so it needs no validation.
 func (t *planTrial) grade(ctx context.Context, l *Lab) error {
+	if l.RunQuery == nil {
+		return nil
+	}
 	db, err := openWithSteps(ctx, databaseIn(t.dir), t.steps)
 	if err != nil {
 		return fmt.Errorf(submission.CheckerFailed+"%w", err)

@@ -18,34 +18,32 @@ import (
 )
 
 // explain adds the findings that no points depend on.
-func (t *planTrial) explain(ctx context.Context, l *Lab) error {
-	db, err := openForGrading(ctx, databaseIn(t.dir))
-	if err != nil {
-		return err
-	}
-	defer func() { _ = db.Close() }()
-	r := &review{planTrial: t, lab: l, db: db}
+func (r *review) explain(ctx context.Context) error {
 	r.reportFailedSteps()
 	if err := r.reportHostPaths(ctx); err != nil {
 		return err
 	}
 	r.reportProxiedErrors()
+	var seconds int // queried before the diagnosis, after which SQLite parses the schema again
+	if err := r.db.GetContext(ctx, &seconds, probeTimeSQL); err != nil {
+		return err
+	}
 	if err := r.reportCauses(ctx); err != nil {
 		return err
 	}
 	if err := r.reportUnreadyTargets(ctx); err != nil {
 		return err
 	}
-	var seconds int
-	if err := db.GetContext(ctx, &seconds, probeTimeSQL); err != nil || seconds == 0 {
-		return err
+	wait := min(time.Duration(seconds)*time.Second, maxProbeTime)
+	if wait == 0 || r.rests && wait <= minUptime {
+		return nil
 	}
-	later, err := t.databaseAfter(ctx, l, min(time.Duration(seconds)*time.Second, maxProbeTime))
+	later, err := r.databaseAfter(ctx, r.lab, wait)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = later.Close() }()
-	return t.reportFailedProbes(ctx, later)
+	return r.reportFailedProbes(ctx, later)
 }
 
 // databaseAfter opens a cluster that has run for some time after the lab's steps.

@@ -61,7 +61,12 @@ func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r R
 	if t.Keep != "" {
 		return r, best.save(ctx, t.Keep)
 	}
-	if err := best.markUndecided(ctx, l, set, trials); err != nil {
+	review, err := best.openReview(ctx, l)
+	if err != nil {
+		return r, err
+	}
+	defer review.close()
+	if err := review.markUndecided(ctx, set, trials); err != nil {
 		return r, err
 	}
 	best.reportCrashes()
@@ -75,7 +80,7 @@ func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r R
 	if err := early(r.incomplete("the search for them exceeded a limit")); err != nil {
 		return r, err
 	}
-	if err := best.explain(ctx, l); err != nil {
+	if err := review.explain(ctx); err != nil {
 		r = r.incomplete(excerpt(err.Error()))
 	}
 	r.Findings = summarize(slices.Concat(set.Findings, best.findings))

@@ -26,7 +26,7 @@ type Lab struct {
 	Criteria []criteria.Criterion
 	Query    string // grade.sql, if any; the marks follow from the steps that it mentions
 
-	// RunQuery returns the rows of Query, or none if the lab has no query.
+	// RunQuery returns the rows of Query. It is nil if the lab has no query.
 	RunQuery func(context.Context, *sqlx.DB) ([]Result, error)
 	// WithFiles calls do while the lab's starter files are in the desk's directory.
 	WithFiles func(d *play.Desk, do func() error) error

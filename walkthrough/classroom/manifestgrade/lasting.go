@@ -39,7 +39,7 @@ func (c crash) uptime() time.Duration { return c.run.FinishedAt.Sub(c.run.Starte
 
 // requireLastingReadiness fails the criteria that pass only while a container that keeps exiting counts as ready.
 func (t *planTrial) requireLastingReadiness(ctx context.Context, l *Lab) error {
-	if !t.hasPods || !slices.ContainsFunc(t.results, isPassed) {
+	if !t.hasPods || t.rests || !slices.ContainsFunc(t.results, isPassed) {
 		return nil
 	}
 	if err := t.lookAhead(ctx, l); err != nil {
@@ -113,19 +113,26 @@ func crashesAfterUptime(ctx context.Context, d *play.Desk) (crashes []crash, err
 	if err := server.Advance(d.Cluster(), minUptime); err != nil {
 		return nil, err
 	}
-	var pods [][]byte
-	const podsSQL = `SELECT value FROM live JOIN kv USING (id) WHERE live.key GLOB '/registry/pods/*' ORDER BY live.key`
-	if err := d.Cluster().Store().TableReader().SelectContext(ctx, &pods, podsSQL); err != nil {
-		return nil, err
-	}
-	for _, text := range pods {
-		pod := new(corev1.Pod)
-		if err := json.Unmarshal(text, pod); err != nil {
-			return nil, err
-		}
+	pods, err := readPods(ctx, d)
+	for _, pod := range pods {
 		crashes = append(crashes, crashesOf(pod)...)
 	}
-	return crashes, nil
+	return crashes, err
+}
+
+func readPods(ctx context.Context, d *play.Desk) ([]*corev1.Pod, error) {
+	var texts [][]byte
+	const podsSQL = `SELECT value FROM live JOIN kv USING (id) WHERE live.key GLOB '/registry/pods/*' ORDER BY live.key`
+	if err := d.Cluster().Store().TableReader().SelectContext(ctx, &texts, podsSQL); err != nil {
+		return nil, err
+	}
+	pods := make([]*corev1.Pod, len(texts))
+	for i, text := range texts {
+		if err := json.Unmarshal(text, &pods[i]); err != nil {
+			return nil, err
+		}
+	}
+	return pods, nil
 }
 
 // crashesOf leaves out Jobs and plain init containers, which are meant to exit.

@@ -25,6 +25,19 @@ type review struct {
 	db  *sqlx.DB
 }
 
+const reviewFailed = submission.CheckerFailed + "review the results: %w"
+
+// openReview opens the trial's database, once for the marks and the feedback, since each connection parses the schema.
+func (t *planTrial) openReview(ctx context.Context, l *Lab) (*review, error) {
+	db, err := openForGrading(ctx, databaseIn(t.dir))
+	if err != nil {
+		return nil, fmt.Errorf(reviewFailed, err)
+	}
+	return &review{t, l, db}, nil
+}
+
+func (r *review) close() { _ = r.db.Close() } // nothing was written
+
 // A failure is what made a criterion of lab.yaml fail.
 type failure struct {
 	steps     int  // those of the trial up to its first command that failed, or else before its commands
@@ -55,37 +68,38 @@ func (t *planTrial) failsForCertain(outcomes []criteria.Outcome) (isCertain bool
 }
 
 // markUndecided marks the results of the best of some trials. The most specific reasons come first.
-func (t *planTrial) markUndecided(ctx context.Context, l *Lab, set *manifests.Set, trials []*planTrial) error {
-	if err := t.markGuesses(ctx, l); err != nil {
+func (r *review) markUndecided(ctx context.Context, set *manifests.Set, trials []*planTrial) error {
+	if err := r.markGuesses(ctx); err != nil {
 		return err
 	}
-	for _, other := range trials { // if a failure is undecided there, that plan might have been the best
-		if other == t || !slices.ContainsFunc(t.results, isPlainFailure) {
+	for _, trial := range trials { // if a failure is undecided there, that plan might have been the best
+		if trial == r.planTrial || !slices.ContainsFunc(r.results, isPlainFailure) {
 			continue
 		}
-		if err := other.markGuesses(ctx, l); err != nil {
+		other, err := trial.openReview(ctx, r.lab)
+		if err != nil {
+			return err
+		}
+		err = other.markGuesses(ctx)
+		other.close()
+		if err != nil {
 			return err
 		}
 		for _, marked := range other.results {
-			t.mark(marked.Review, func(r Result) bool { return isFailed(r) && r.Criterion == marked.Criterion })
+			r.mark(marked.Review, func(own Result) bool { return isFailed(own) && own.Criterion == marked.Criterion })
 		}
 	}
 	if reason := set.Unfinished(); reason != "" {
-		t.mark(reason+"; decide what it would have applied", isFailed)
+		r.mark(reason+"; decide what it would have applied", isFailed)
 	}
 	return nil
 }
 
-func (t *planTrial) markGuesses(ctx context.Context, l *Lab) error {
-	db, err := openForGrading(ctx, databaseIn(t.dir))
-	if err == nil {
-		err = (&review{t, l, db}).markStepsAndPods(ctx)
-		_ = db.Close() // nothing was written
+func (r *review) markGuesses(ctx context.Context) error {
+	if err := r.markStepsAndPods(ctx); err != nil {
+		return fmt.Errorf(reviewFailed, err)
 	}
-	if err != nil {
-		return fmt.Errorf(submission.CheckerFailed+"review the results: %w", err)
-	}
-	return t.markSuppositions(ctx, l)
+	return r.markSuppositions(ctx, r.lab)
 }
 
 func (r *review) markStepsAndPods(ctx context.Context) error {

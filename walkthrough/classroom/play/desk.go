@@ -31,6 +31,10 @@ type Options struct {
 	SystemPods    bool   // as kuberow serve --system-pods; it implies full
 	Restricted    bool   // Type rejects commands that could run host programs or write outside Dir
 
+	// OwnsProcess lets Type run kubectl in this process. That changes kubectl's global variables, so nothing else in the
+	// process may use kubectl's packages meanwhile.
+	OwnsProcess bool
+
 	// Confirm, if set, decides on each such command at a desk that is not restricted.
 	Confirm func(command string) bool
 }
@@ -48,6 +52,8 @@ type Desk struct {
 	members    []*member // the first is the one that the desk's programs ask; a server that is alone is the only one
 	settled    int64     // the newest revision that Settle has seen settle
 	closing    func()    // ends reportFailures; may be nil
+
+	ownsProcess bool
 }
 
 // member is a server, and a way to read its file.
@@ -63,6 +69,7 @@ type member struct {
 // controllers, Raft faults, kubectl's context and the shell's history, and pods do not run while the cluster is closed.
 func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 	d := &Desk{dir: o.Dir, temporary: o.Dir == "", several: o.Members > 1, restricted: o.Restricted, confirm: o.Confirm}
+	d.ownsProcess = o.OwnsProcess
 	if d.temporary {
 		d.dir, err = os.MkdirTemp("", "kuberow-")
 	} else {

@@ -1,6 +1,7 @@
 package play
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,10 @@ func (d *Desk) Type(ctx context.Context, line string) (output string, status int
 			return "", 0, err
 		}
 		defer done()
+	} else if d.fitsInProcess(words) {
+		if output, status, err := d.runInProcess(ctx, words[1:]); !errors.Is(err, errNeedsProcess) {
+			return output, status, cmp.Or(err, d.Settle(ctx))
+		}
 	}
 	var text strings.Builder
 	cmd.Stdout = &text

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
@@ -42,25 +43,38 @@ func Parse(words []string) (Command, error) {
 	return Command{}, fmt.Errorf("%s is not kubectl, kuberow or sqlite3", words[0])
 }
 
-// kubectlGlobals guards the package variables to which kubectl binds some of its flags.
-var kubectlGlobals sync.Mutex
+// kubectlTree is built once, because that takes milliseconds. Parsing sets none of its flags.
+var kubectlTree = sync.OnceValue(newKubectlTree)
 
-// parseKubectl uses kubectl's own command tree, so aliases and flags mean exactly what they mean to kubectl.
-func parseKubectl(args []string) (Command, error) {
-	kubectlGlobals.Lock()
-	defer kubectlGlobals.Unlock()
+// kubectlTreeLock guards the tree, which Cobra completes as it is searched.
+var kubectlTreeLock sync.Mutex
+
+func newKubectlTree() *cobra.Command {
 	root := cmd.NewKubectlCommand(cmd.KubectlOptions{
 		ConfigFlags: genericclioptions.NewConfigFlags(true),
 		IOStreams:   genericiooptions.IOStreams{Out: io.Discard, ErrOut: io.Discard},
 	})
 	root.PersistentFlags().IntP("v", "v", 0, "") // kubectl adds it when it runs
+	return root
+}
+
+// parseKubectl uses kubectl's own command tree, so aliases and flags mean exactly what they mean to kubectl.
+func parseKubectl(args []string) (Command, error) {
+	kubectlTreeLock.Lock()
+	defer kubectlTreeLock.Unlock()
+	root := kubectlTree()
 	found, rest, err := root.Find(args)
 	if err != nil {
 		return Command{}, err
 	}
-	found.InitDefaultHelpFlag()
-	flags := found.Flags()
+	flags := pflag.NewFlagSet(found.Name(), pflag.ContinueOnError) // a set keeps what it has parsed
+	flags.SetOutput(io.Discard)
+	flags.SetNormalizeFunc(root.GlobalNormalizationFunc())
+	flags.AddFlagSet(found.Flags())
 	flags.AddFlagSet(found.InheritedFlags())
+	if flags.Lookup("help") == nil {
+		flags.BoolP("help", "h", false, "") // Cobra adds it when it runs
+	}
 	verb := strings.TrimPrefix(found.CommandPath(), "kubectl ")
 	c := Command{Program: "kubectl", Verb: verb, Flags: map[string][]string{}}
 	err = flags.ParseAll(rest, func(f *pflag.Flag, value string) error {

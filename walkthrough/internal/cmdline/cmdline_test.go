@@ -2,6 +2,7 @@ package cmdline
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -113,5 +114,23 @@ func TestOutputFormatsReadOnlyLocalFiles(t *testing.T) {
 	}
 	if err := Confine(strings.Fields("kubectl get pods -o go-template --template=/{{.kind}}"), nil); err != nil {
 		t.Errorf("an inline template was rejected: %v", err)
+	}
+}
+
+func TestParsingForgetsEarlierCommands(t *testing.T) {
+	lines := []string{
+		"kubectl exec web -n shop -- ls -l", "kubectl exec web ls", "kubectl --help get pods", "kubectl --help",
+		"kubectl create --help secret generic", "kubectl create -h", "kubectl get pods --no_headers -l a -l b",
+	}
+	first := map[string]string{}
+	for _, line := range append(lines, lines...) {
+		got := fmt.Sprint(Parse(split(t, line)))
+		if want, isRepeated := first[line]; isRepeated && got != want {
+			t.Errorf("%s: got %s, but at first %s", line, got, want)
+		}
+		first[line] = got
+	}
+	if got := first["kubectl exec web ls"]; !strings.Contains(got, "[web ls] []") {
+		t.Errorf("after a command with --, got %s", got)
 	}
 }

@@ -75,7 +75,7 @@ func (c Command) confineFlags() error {
 			}
 		}
 	}
-	for _, file := range c.templateFiles() {
+	for _, file := range c.TemplateFiles() {
 		if !localSource(".", file) {
 			return fmt.Errorf("%s is outside the exercise's directory", file)
 		}
@@ -83,8 +83,8 @@ func (c Command) confineFlags() error {
 	return nil
 }
 
-// templateFiles returns the files that an output format reads, as in -o jsonpath-file=FILE or with --template=FILE.
-func (c Command) templateFiles() (files []string) {
+// TemplateFiles returns the files that an output format reads, as in -o jsonpath-file=FILE or with --template=FILE.
+func (c Command) TemplateFiles() (files []string) {
 	for _, output := range c.Flags["output"] {
 		if format, file, _ := strings.Cut(output, "="); strings.HasSuffix(strings.ToLower(format), "file") {
 			files = append(append(files, file), c.Flags["template"]...)

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
 
 	"kuberow/internal/base/lazyregexp"
 )
@@ -32,6 +33,7 @@ type kustomizeRun struct {
 
 // addKustomizations adds the output of each kustomization that no other includes. It returns the files they used.
 func (s *Set) addKustomizations(names []string) (used map[string]bool, failed []kustomizeRun) {
+	forgetSchemas()
 	var runs []kustomizeRun
 	used = map[string]bool{}
 	s.inputs = map[string][]string{}
@@ -121,6 +123,13 @@ var (
 	errRemote = errors.New("remote bases and files are not fetched")
 	offline   sync.Mutex
 )
+
+// forgetSchemas undoes the openapi field of an earlier submission, which Kustomize keeps in global variables.
+func forgetSchemas() {
+	offline.Lock() // every build holds it
+	defer offline.Unlock()
+	openapi.ResetOpenAPI()
+}
 
 // goOffline takes away Kustomize's two ways to the network, for which it has no option: git, and the default HTTP
 // transport. Checking the kustomization would not do, because any path may be a URL, even in an inline transformer.

@@ -136,6 +136,9 @@ func (k *Kernel) Next() time.Time {
 	return k.timers[0].at
 }
 
+// HasCalls reports whether a call of [Process.Outside] is in progress.
+func (k *Kernel) HasCalls() bool { return k.calls > 0 }
+
 // Current returns the running process, or nil if the caller is not a program.
 func (k *Kernel) Current() *Process { return k.current }
 

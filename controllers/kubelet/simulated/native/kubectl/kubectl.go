@@ -51,7 +51,7 @@ func Run(p *native.Process) int {
 	cmdutil.CheckErr(err)
 	k.names.add(k.mirror.root, "")
 
-	k.config = newConfigFlags().WithWrapConfigFn(k.confine).WithWarningPrinter(k.streams)
+	k.config = NewConfigFlags().WithWrapConfigFn(k.confine).WithWarningPrinter(k.streams)
 	k.config.CacheDir = &p.Cache
 	os.Args = p.Args // for the user agent and --record
 	root := newCommand(k.config, k.streams)
@@ -66,7 +66,8 @@ func Run(p *native.Process) int {
 	return k.finish("", 0)
 }
 
-func newConfigFlags() *genericclioptions.ConfigFlags {
+// NewConfigFlags returns the connection flags with the defaults of upstream's kubectl.
+func NewConfigFlags() *genericclioptions.ConfigFlags {
 	flags := genericclioptions.NewConfigFlags(true).WithDeprecatedPasswordFlag()
 	return flags.WithDiscoveryBurst(300).WithDiscoveryQPS(50)
 }

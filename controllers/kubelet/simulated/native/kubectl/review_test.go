@@ -11,7 +11,7 @@ import (
 
 func commandTree(t *testing.T) *cobra.Command {
 	t.Setenv("PATH", "") // kubectl lists the plugins there
-	root := newCommand(newConfigFlags(), genericiooptions.NewTestIOStreamsDiscard())
+	root := newCommand(NewConfigFlags(), genericiooptions.NewTestIOStreamsDiscard())
 	root.InitDefaultHelpCmd()
 	return root
 }
