@@ -135,7 +135,7 @@ func Open(ctx context.Context, config Config) (*Runtime, error) {
 		variables: map[kubelet.EnvVar]string{}, reserved: map[types.UID]bool{},
 	}
 	r.kernel = kernel.New(kernel.Config{
-		Now: config.Clock.Now, OnNext: r.checkSchedule, Slept: config.Slept, OnPause: r.paused,
+		Now: config.Clock.Now, OnNext: r.checkSchedule, Slept: config.Slept, OnPause: r.paused, Sync: r.syncFiles,
 	})
 	unmanaged := &netmodel.Model{Addresses: netmodel.Addresses{Node: r.nodeAddress("")}}
 	r.AttachNetwork(netmodel.Host{Model: func() *netmodel.Model { return unmanaged }})

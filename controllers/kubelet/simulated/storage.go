@@ -20,7 +20,7 @@ import (
 	"kuberow/controllers/kubelet/simulated/podstore"
 )
 
-// Volumes are saved when a container exits and before an exec returns. Other changes wait for saveDelay, and longer in
+// Volumes are saved when a container exits and before an exec or sync returns. Others wait for saveDelay, and longer in
 // a large volume, because each save writes every changed file to the Raft log.
 const (
 	saveDelay          = time.Second

@@ -83,7 +83,7 @@ var programs = map[string]program{
 	"sleep":     {sleep, options.Negatives, 1},
 	"sort":      {sortProgram, "n r u f s k= t= o=", 0},
 	"stat":      {stat, "L c=", 1},
-	"sync":      {func(*command) {}, "", 0},
+	"sync":      {func(c *command) { c.ok(c.Sync(), "error syncing") }, "", 0},
 	"tac":       {tac, "", 0},
 	"tail":      {tail, options.Count + "n= c= q v f F", 0},
 	"tar":       {tarProgram, ownFlags, 1},

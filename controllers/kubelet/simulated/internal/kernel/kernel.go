@@ -28,6 +28,9 @@ type Config struct {
 	Slept func() time.Duration
 	// OnPause is called inside the kernel after each pause.
 	OnPause func(from, to time.Time)
+
+	// Sync, if set, blocks a program until the files that outlive the kernel are saved.
+	Sync func(*Process) error
 }
 
 // Kernel schedules the processes of one cluster.
@@ -144,6 +147,14 @@ func (k *Kernel) Current() *Process { return k.current }
 
 // FileQuota returns the quota that all writable volumes of the cluster share.
 func (k *Kernel) FileQuota() *vfs.Quota { return &k.files }
+
+// Sync waits until everything that has been written so far is durable.
+func (p *Process) Sync() error {
+	if save := p.Kernel().config.Sync; save != nil {
+		return save(p)
+	}
+	return nil
+}
 
 // Limits returns the limits in force.
 func (k *Kernel) Limits() Limits { return k.config.Limits }
