@@ -41,9 +41,9 @@ func (s *server) execute(name string, args []string) any {
 	case is("dbsize", 0):
 		return int64(len(s.keys))
 	case is("flushall", 0):
+		s.changes += len(s.keys)
 		s.keys = map[string]string{}
 		s.size = 0
-		s.dirty = true
 		return ok
 	case is("keys", 1):
 		return s.matching(args[0], s.keys)
@@ -74,7 +74,7 @@ func (s *server) set(key, value string) any {
 	}
 	s.keys[key] = value
 	s.size = s.size + growth
-	s.dirty = true
+	s.changes++
 	return ok
 }
 
@@ -96,7 +96,7 @@ func (s *server) count(keys []string, remove bool) (n int64) {
 			n++
 			if remove {
 				s.size = s.size - entryCost - len(key) - len(value)
-				s.dirty = true
+				s.changes++
 				delete(s.keys, key)
 			}
 		}

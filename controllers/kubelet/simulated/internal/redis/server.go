@@ -28,7 +28,7 @@ var settings = map[string]struct{ initial, valid string }{
 	"loglevel": {"notice", "debug|verbose|notice|warning"}, "maxmemory": {"0", `\d{1,9}([kmg]?b|[kmg])?|\d{1,18}`},
 	"maxmemory-policy": {"noeviction", "noeviction|volatile-ttl|(allkeys|volatile)-(lru|lfu|random)"},
 	"port":             {"6379", `\d{1,5}`}, "protected-mode": {"no", "yes|no"}, "requirepass": {"", ".*"},
-	"save": {"3600 1 300 100 60 10000", `(\d+ \d+ ?)*`}, "tcp-keepalive": {"300", `\d+`},
+	"save": {"3600 1 300 100 60 10000", `(\d+ \d+( \d+ \d+)* ?)?`}, "tcp-keepalive": {"300", `\d+`},
 }
 
 var units = map[string]int64{"": 1, "b": 1, "k": 1e3, "kb": 1 << 10, "m": 1e6, "mb": 1 << 20, "g": 1e9, "gb": 1 << 30}
@@ -37,8 +37,13 @@ type server struct {
 	*kernel.Process
 	config map[string]string
 	keys   map[string]string
-	size   int  // of the keys, as charged against maxData
-	dirty  bool // the dump file lacks a change
+	size   int // of the keys, as charged against maxData
+
+	changes          int // that the dump file lacks
+	savePoints       []savePoint
+	hasOwnSavePoints bool
+	lastSave         kernel.Instant // even if it failed, so that retries are no more frequent than saves
+	nextSave         *kernel.Timer
 }
 
 // Server is redis-server [FILE] [--NAME VALUE...]...
@@ -62,9 +67,12 @@ func Server(p *kernel.Process) int {
 		s.log("# %v", err)
 		return 1
 	}
+	s.savePoints = parseSavePoints(s.config["save"])
+	s.lastSave = p.Monotonic()
+	p.OnExit(s.cancelSave)
 	s.log("* Ready to accept connections tcp")
 	stop := func() {
-		if s.dirty && s.config["save"] != "" {
+		if s.changes > 0 && s.config["save"] != "" {
 			s.save()
 		}
 		p.Exit(0)
@@ -112,6 +120,10 @@ func (s *server) configure(name, value string) bool {
 	}
 	if !regexp.MustCompile("(?s)^(?:" + settings[name].valid + ")$").MatchString(value) {
 		return false
+	}
+	if name == "save" {
+		s.addSavePoints(value)
+		return true
 	}
 	unit := strings.TrimLeft(value, "0123456789")
 	if name == "maxmemory" {
@@ -177,10 +189,11 @@ func (s *server) serve(conn *network.Conn) {
 		case authenticated:
 			reply = s.execute(name, args[1:])
 		}
-		if s.dirty && s.config["appendonly"] == "yes" {
+		if s.changes > 0 && s.config["appendonly"] == "yes" {
 			s.save()
 			p.Work(s.size)
 		}
+		s.scheduleSave()
 		fmt.Fprint(file, encode(reply))
 	}
 }
@@ -199,6 +212,7 @@ func (s *server) authenticate(args []string) any {
 func (s *server) dumpFile() string { return path.Join(s.config["dir"], s.config["dbfilename"]) }
 
 func (s *server) save() any {
+	s.lastSave = s.Monotonic()
 	var data []byte
 	for _, key := range slices.Sorted(maps.Keys(s.keys)) {
 		data = append(data, encode([]string{key, s.keys[key]})...)
@@ -207,7 +221,7 @@ func (s *server) save() any {
 		s.log("# Failed opening %s for saving: %v", s.dumpFile(), err)
 		return failure("ERR " + err.Error())
 	}
-	s.dirty = false
+	s.changes = 0
 	return ok
 }
 
@@ -220,7 +234,7 @@ func (s *server) load() error {
 		value, err := d.next()
 		fields, _ := value.([]string)
 		if errors.Is(err, io.EOF) && (len(data) == 0 || data[0] == '*') {
-			s.dirty = false
+			s.changes = 0
 			return nil
 		} else if len(fields) != 2 || data[0] != '*' {
 			s.NotSimulated("loading a dump file that the simulator did not write")
