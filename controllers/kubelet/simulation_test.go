@@ -123,6 +123,23 @@ func TestSimulatedTermination(t *testing.T) {
 	}
 }
 
+func TestDeletedPodShowsWhetherItWasKilled(t *testing.T) {
+	for container, want := range map[string]string{
+		"command: [sleep, infinity]":                 "^Error",
+		shell("trap 'exit 0' TERM; sleep 99 & wait"): "^Completed",
+		"image: nginx":            "^Completed",
+		"image: example.com/shop": "^Completed",
+	} {
+		s := startPod(t, false, container, "restartPolicy: Always")
+		s.run(0)
+		var last string
+		s.onStatus = func() { last = s.state() }
+		s.remove("p", 30)
+		s.run(time.Minute)
+		s.expect(last, want)
+	}
+}
+
 func TestSimulatedExec(t *testing.T) {
 	for _, c := range []struct{ container, spec, script, want string }{
 		{scratch, emptyDir + ", securityContext: {runAsUser: 7, runAsGroup: 8, fsGroup: 9}",

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -175,11 +176,12 @@ func (r *Runtime) StopContainer(_ context.Context, id string, grace time.Duratio
 }
 
 // stopIsFailure reports whether code 0 would pass an interrupted command off as a success, as after a failed probe or
-// a deadline. Stopping a sidecar or deleting a pod that never completes is routine.
+// a deadline, or hide that it ignores its stop signal.
 func (c *container) stopIsFailure() bool {
 	pod := c.pod.spec
 	sidecar := ptr.Deref(c.spec().RestartPolicy, "") == corev1.ContainerRestartPolicyAlways
-	routine := sidecar || pod.DeletionTimestamp != nil && pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
+	deletedServer := pod.DeletionTimestamp != nil && pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
+	routine := sidecar || deletedServer && !c.modelsSignals()
 	once, _ := c.runsOnce()
 	switch {
 	case c.suspended || c.NotSimulated != "":
@@ -188,6 +190,12 @@ func (c *container) stopIsFailure() bool {
 		return false
 	}
 	return once || !c.pinned && !c.pod.runtime.config.KeepReady
+}
+
+// modelsSignals is false for stand-ins and system pods, whose real programs may handle a signal that they ignore here.
+func (c *container) modelsSignals() bool {
+	isSystem := c.pod.runtime.plane != nil && c.pod.spec.Namespace == metav1.NamespaceSystem
+	return !c.replaced && !c.isDescribed() && !isSystem
 }
 
 // exit records the end of a running container and kills its remaining processes.
