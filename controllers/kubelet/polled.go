@@ -44,6 +44,8 @@ type programRunner interface {
 	RestoreSuspended(*corev1.Pod)
 	// ResumeSuspended starts the program of a suspended container.
 	ResumeSuspended(id string, config ContainerConfig)
+	// CheckHostPathType fails if a path on the pod's node is known to have another type than the volume requires.
+	CheckHostPathType(*corev1.Pod, *corev1.HostPathVolumeSource) error
 	// KeepsReady reports whether pods become Ready regardless of their probes, hooks and claims.
 	KeepsReady() bool
 }
@@ -61,6 +63,8 @@ func (withoutPrograms) Resume(context.Context, []ContainerConfig) {}
 func (withoutPrograms) ResumeSuspended(string, ContainerConfig)   {}
 func (withoutPrograms) RemoveOrphans()                            {}
 func (withoutPrograms) KeepsReady() bool                          { return true }
+
+func (withoutPrograms) CheckHostPathType(*corev1.Pod, *corev1.HostPathVolumeSource) error { return nil }
 
 func (s withoutPrograms) RestoreSuspended(pod *corev1.Pod) { s.Restore([]*corev1.Pod{pod}) }
 
@@ -158,14 +162,17 @@ func (k *polled) serviceVariables(ctx context.Context, pod *corev1.Pod) (map[str
 	return k.serviceEnvs[key], err
 }
 
-// externalVolume checks no host path, because a simulated node has its own files. Other storage systems become an
+// externalVolume leaves host paths to the simulator, whose nodes have their own files. Other storage systems become an
 // emptyDir, or a stored volume if they are behind a claim.
 func (k *polled) externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume) (Mount, error) {
 	switch {
 	case v.HostPath != nil:
-		return Mount{HostPath: v.HostPath.Path}, nil
+		return Mount{HostPath: v.HostPath.Path}, k.sim.CheckHostPathType(pod, v.HostPath)
 	case v.PersistentVolumeClaim != nil || v.Ephemeral != nil:
 		m, pv, err := k.claimedVolume(ctx, pod, v)
+		if err == nil && pv.Spec.HostPath != nil {
+			err = k.sim.CheckHostPathType(pod, pv.Spec.HostPath)
+		}
 		if err == nil && m.HostPath == "" && m.Persistent == "" {
 			m.Persistent = simapi.VolumePrefix + pv.Name
 		}

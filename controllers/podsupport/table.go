@@ -265,7 +265,7 @@ var table = []row{
 	{
 		fields{"HostPathVolumeSource": "type"},
 		support{},
-		noted("The type of an existing path is not checked.", rule{when: "it requires a path that is missing"}),
+		except(rule{when: "it requires a path that is missing, or a file where there is an empty directory"}),
 	},
 	{
 		fields{"VolumeSource": "image", "ImageVolumeSource": "reference pullPolicy"},

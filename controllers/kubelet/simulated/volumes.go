@@ -188,18 +188,17 @@ func (p *pod) applyFSGroup(v *vfs.Volume, policy corev1.PodFSGroupChangePolicy) 
 // hostPath returns the files of the pod's node, after creating name in them if necessary.
 func (c *container) hostPath(name string, source *corev1.HostPathVolumeSource) *vfs.Volume {
 	v := c.pod.runtime.storedVolume(nodePrefix + c.pod.spec.Spec.NodeName)
-	files := vfs.New(vfs.User{}, c.now, vfs.Mount{Path: "/", Volume: v})
-	if m := c.pod.machine(); m != nil {
-		files = m.FS
-	}
-	if _, err := files.Lstat(name); err == nil {
-		return v
-	}
 	kind := corev1.HostPathUnset
-	mode := fs.FileMode(0o644)
 	if source != nil {
 		kind = ptr.Deref(source.Type, kind)
 	}
+	if info, err := c.pod.runtime.nodeFiles(c.pod.spec.Spec.NodeName).Lstat(name); err == nil {
+		if info.IsDir() {
+			c.reportAssumedType(name, kind)
+		}
+		return v
+	}
+	mode := fs.FileMode(0o644)
 	if kind == corev1.HostPathUnset || kind == corev1.HostPathDirectory || kind == corev1.HostPathDirectoryOrCreate {
 		mode = fs.ModeDir | 0o755
 	}
