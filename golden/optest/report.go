@@ -194,6 +194,7 @@ func (t *test) printNotes() {
 		fmt.Fprintln(t.Out, indent(t.unstable, maxDetails))
 	}
 	t.printExits()
+	t.printStandIns()
 }
 
 // printAlike prints one entry for all runs with the same problem, and returns the number of entries.

@@ -46,7 +46,8 @@ type template struct {
 	bin      string // has kuberow as kubectl and as kuberow
 	revision int64  // the last one of the setup
 
-	tooNew versionFindings // of --oldest-version
+	tooNew   versionFindings // of --oldest-version
+	standIns sync.Map        // its keys describe the containers and probes that did not run
 
 	setupVersions atomic.Pointer[[]*endstate.Version] // read once, because a large CRD is slow to decode
 
@@ -150,6 +151,7 @@ func (t *template) config(dataDir string) server.Config {
 	c := server.ScratchConfig(dataDir)
 	c.PodSimulation = server.SimulateReady
 	c.NoProbeDelay = true
+	c.StandIn = t.addStandIn
 	t.tooNew.collectFrom(&c)
 	c.RequestTimeout = time.Hour // the script's writes wait for their turn
 	c.TokenAuthFile = filepath.Join(t.dir, "tokens.csv")

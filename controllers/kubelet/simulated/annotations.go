@@ -168,6 +168,7 @@ func (r *Runtime) isNeverReady(pod *corev1.Pod, container, kind string) bool {
 // Probe answers as scripted: success, but for the time before ready-delay and after probe-fails-after.
 func (r *Runtime) Probe(pod *corev1.Pod, c *corev1.Container, kind string, started time.Time) (failure string, until time.Time) {
 	now := r.config.Clock.Now()
+	r.reportSkippedProbe(pod, c)
 	if r.isNeverReady(pod, c.Name, kind) {
 		return "simulated: the container does not stay up", time.Time{}
 	}

@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -73,6 +74,25 @@ func (c *container) reportStandIn(part string) {
 	if report := c.pod.runtime.config.StandIn; report != nil && !isStopping {
 		report(part + " " + c.Name + " (" + c.Image + ")")
 	}
+}
+
+// reportSkippedProbe reports a probe that KeepReady does not run, unless its whole container is a stand-in.
+func (r *Runtime) reportSkippedProbe(owner *corev1.Pod, spec *corev1.Container) {
+	hasProbe := cmp.Or(spec.StartupProbe, spec.ReadinessProbe, spec.LivenessProbe) != nil
+	if !hasProbe || !r.config.KeepReady || r.config.StandIn == nil {
+		return
+	}
+	r.kernel.Inspect(func() {
+		p := r.pods[owner.UID]
+		if p == nil {
+			return
+		}
+		for c := range p.running {
+			if c.Name == spec.Name && !c.replaced {
+				c.reportStandIn("a probe or hook of container")
+			}
+		}
+	})
 }
 
 // watchUse notes when a program looks at a volume that others can write, or at the token for the API.
