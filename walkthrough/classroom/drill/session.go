@@ -2,6 +2,7 @@ package drill
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -68,10 +69,14 @@ func (s *session) run(ctx context.Context) error {
 	err := s.desk.Terminal(ctx, terminal)
 	stop()
 	customers.Wait()
-	if err == nil {
-		play.Print(ctx, s.finish(ctx, piped))
+	if err != nil {
+		return err
 	}
-	return err
+	play.Print(ctx, s.finish(ctx, piped))
+	if piped && !play.Hosted(ctx) && !s.solved() {
+		return errors.New("the commands did not solve the drill")
+	}
+	return nil
 }
 
 // sendTraffic keeps the application's logs current, and notices a recovery that happens between commands.

@@ -75,6 +75,17 @@ until kuberow drill check || [ "$(date +%s)" -gt $deadline ]; do :; done
 	wantText(t, grade(t, cmd, "drill-32-faults-1", "ben-drill-32-faults-1.handin"), "503", "Ben: 0 of 1")
 }
 
+func TestUnsolvedPipedDrillFails(t *testing.T) {
+	t.Parallel()
+	cmd := drillCommand(t, "--seed=32", "--faults=1")
+	cmd.Stdin = strings.NewReader("true\n")
+	output, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != 1 {
+		t.Errorf("got %v, want status 1", err)
+	}
+	wantText(t, string(output), "The shop was still down", "kuberow: the commands did not solve the drill")
+}
+
 func TestAdminDrillIsGraded(t *testing.T) {
 	t.Parallel()
 	cmd := drillCommand(t, "--level=admin", "--seed=6", "--faults=1")
