@@ -227,9 +227,13 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 			Hosted:      a.config.Hosted,
 		}))
 	}
-	if a.config.Hints && a.config.Interactive {
+	// A script is told too when a mistake would pass, but the output of lessons and recordings stays the same.
+	if a.config.Hints && (a.config.Interactive || a.config.CommandLine) {
 		plugins = append(plugins,
-			hints.Workloads(a.leader.Simulator.Load, a.wayToDocker()), hints.Nodes(a.config.Hosted))
+			hints.Workloads(a.leader.Simulator.Load, a.wayToDocker(), a.config.Interactive), hints.Unenforced())
+	}
+	if a.config.Hints && a.config.Interactive {
+		plugins = append(plugins, hints.Nodes(a.config.Hosted))
 	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())

@@ -21,11 +21,12 @@ import (
 // rememberedCommands bounds the concurrent commands that are known to have had their hint.
 const rememberedCommands = 64
 
-// Workloads warns when a workload gets a program that will not run, at most once per command. simulator returns nil
-// unless pods are simulated. remedy completes "To run it,".
-func Workloads(simulator func() *simulated.Runtime, remedy string) admission.Plugin {
-	var mu sync.Mutex // Helm creates objects concurrently
-	warned := lru.New(rememberedCommands)
+// Workloads warns when a workload gets a program that will not run. A command gets one such hint, and a second if a
+// later program is assumed to exit with 0. Unless interactive is set, it gets only that kind.
+// simulator returns nil unless pods are simulated. remedy completes "To run it,".
+func Workloads(simulator func() *simulated.Runtime, remedy string, interactive bool) admission.Plugin {
+	var mu sync.Mutex                     // Helm creates objects concurrently
+	warned := lru.New(rememberedCommands) // whether the command's last hint was about an assumed success
 	return admission.Plugin{Name: "WorkloadHints", Validate: func(a *admission.Attributes) error {
 		pods := simulator()
 		isWorkload := podsecurity.DefaultPodSpecExtractor{}.HasPodSpec(a.Resource.GroupResource())
@@ -34,17 +35,51 @@ func Workloads(simulator func() *simulated.Runtime, remedy string) admission.Plu
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		if _, done := warned.Get(a.Invocation); done {
+		last, hadHint := warned.Get(a.Invocation)
+		hadSuccess, _ := last.(bool)
+		onlySuccess := hadHint || !interactive
+		tasks := assumedTasks(a.Object)
+		if hadSuccess || onlySuccess && len(tasks) == 0 {
 			return nil
 		}
-		if added := newAssumptions(a, pods); len(added) > 0 {
-			a.Warn(describeAssumption(a.Object, added[0], remedy))
-			if a.Invocation != "" {
-				warned.Add(a.Invocation, nil)
-			}
+		added := newAssumptions(a, pods)
+		success := slices.IndexFunc(added, func(one simulated.Assumption) bool {
+			return !one.Partial && slices.Contains(tasks, one.Container)
+		})
+		if len(added) == 0 || onlySuccess && success < 0 {
+			return nil
+		}
+		a.Warn(describeAssumption(a.Object, added[max(success, 0)], remedy))
+		if a.Invocation != "" {
+			warned.Add(a.Invocation, success >= 0)
 		}
 		return nil
 	}}
+}
+
+// assumedTasks returns the names of the containers that exit with 0 if the simulator cannot run them.
+func assumedTasks(workload runtime.Object) (names []string) {
+	_, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(workload)
+	if spec == nil || needsVerdict(workload) {
+		return nil
+	}
+	for _, c := range spec.InitContainers {
+		if ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways {
+			names = append(names, c.Name)
+		}
+	}
+	if isJob(workload) {
+		for _, c := range spec.Containers {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+func needsVerdict(workload runtime.Object) bool {
+	template, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(workload)
+	hook := cmp.Or(template.Annotations[simulated.HelmHook], hookOfJob(workload))
+	return spec.RestartPolicy != corev1.RestartPolicyAlways && simulated.NeedsVerdict(hook, isJob(workload))
 }
 
 // newAssumptions leaves out what was already assumed before an update.
@@ -73,7 +108,7 @@ func newAssumptions(a *admission.Attributes, pods *simulated.Runtime) []simulate
 }
 
 // maxHintWords keeps a hint short enough to be read, although a tutorial may print it many times. A longer one omits
-// the assumed results, which the pod's event has too.
+// the assumed results, which the pod's event has too, unless one is an exit code.
 const maxHintWords = 30
 
 func describeAssumption(workload runtime.Object, a simulated.Assumption, remedy string) string {
@@ -84,7 +119,8 @@ func describeAssumption(workload runtime.Object, a simulated.Assumption, remedy 
 	}
 	reason := Prefix + "simulated pods cannot run " + subject
 	hint := reason + "; " + outcome(workload, a) + remedy
-	if a.What != "" && len(strings.Fields(hint)) > maxHintWords {
+	succeeds := !a.Partial && slices.Contains(assumedTasks(workload), a.Container)
+	if a.What != "" && !succeeds && len(strings.Fields(hint)) > maxHintWords {
 		return reason + remedy
 	}
 	return hint
@@ -95,7 +131,7 @@ func outcome(workload runtime.Object, a simulated.Assumption) string {
 	if a.Partial {
 		return "it is assumed to succeed"
 	}
-	template, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(workload)
+	_, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(workload)
 	all := slices.Concat(spec.InitContainers, spec.Containers)
 	i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == a.Container })
 	c := all[i]
@@ -104,9 +140,7 @@ func outcome(workload runtime.Object, a simulated.Assumption) string {
 		exits = ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
 	}
 	isSidecar := i < len(spec.InitContainers) && !exits
-	mayEnd := spec.RestartPolicy != corev1.RestartPolicyAlways
-	hook := cmp.Or(template.Annotations[simulated.HelmHook], hookOfJob(workload))
-	if mayEnd && !isSidecar && simulated.NeedsVerdict(hook, isJob(workload)) {
+	if !isSidecar && needsVerdict(workload) {
 		return "the pod will wait as NotSimulated"
 	}
 
