@@ -189,8 +189,10 @@ func (r *Row) redactedValues(
 	ctx context.Context, db sqlx.QueryerContext, before, after int64,
 ) (now, was []byte, err error) {
 	now, was, err = values(ctx, db, before, after)
-	known := redact.KnownIn(ctx)
-	return redact.Value(r.Key, known.Messages(now)), redact.Value(r.Key, known.Messages(was)), err
+	hide := func(value []byte) []byte {
+		return redact.SharedValue(ctx, redact.Value(r.Key, redact.KnownIn(ctx).Messages(value)), redact.Hide)
+	}
+	return hide(now), hide(was), err
 }
 
 // values reads two rows of an object: what it became, and what it was.

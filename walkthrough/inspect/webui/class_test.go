@@ -162,3 +162,25 @@ func TestClassPortHidesSecrets(t *testing.T) {
 		}
 	}
 }
+
+func TestSavedPageHidesPasswordsOutsideSecrets(t *testing.T) {
+	const key = "/registry/deployments/default/web"
+	deployment := func(password string) string {
+		return fmt.Sprintf(`{"kind":"Deployment","metadata":{"name":"web"},"spec":{"template":{"spec":{"containers":[
+			{"name":"c","env":[{"name":"DB_PASSWORD","value":%q},{"name":"URL","value":"postgres://u:%s@db"}]}]}}}}`,
+			password, password)
+	}
+	store := storeWith(t, "kubectl set env deployment/web DB_PASSWORD=planted-1",
+		key, deployment("planted-1"), key, deployment("planted-2"))
+	s, _ := serveClass(t, store, t.TempDir())
+	_, saved := s.send("GET", "/save", "")
+	if i := strings.Index(saved, "planted-"); i >= 0 {
+		t.Errorf("the saved page has a password: %s", saved[max(0, i-200):i+10])
+	}
+	if !strings.Contains(saved, "[DB_PASSWORD].value") {
+		t.Error("the saved page does not show that the password has changed")
+	}
+	if _, live := s.send("GET", "/object?id=2", ""); !strings.Contains(live, "planted-") {
+		t.Errorf("the live page hides the variable: %s", live)
+	}
+}

@@ -71,7 +71,8 @@ func (p *Page) manifest(ctx context.Context, id int64) (key, text string, err er
 		return "", "", err
 	}
 	var fields, metadata map[string]json.RawMessage
-	if json.Unmarshal(redact.Value(key, redact.KnownIn(ctx).Messages(value)), &fields) != nil {
+	value = redact.SharedValue(ctx, redact.Value(key, redact.KnownIn(ctx).Messages(value)), redact.Hide)
+	if json.Unmarshal(value, &fields) != nil {
 		return key, "# The value of this key is not a JSON object.\n", nil //nolint:nilerr // the text says so
 	}
 	if json.Unmarshal(fields["metadata"], &metadata) == nil && metadata != nil {

@@ -25,7 +25,7 @@ func redacted(rows []ripple.Row, err error) ([]ripple.Row, error) {
 // hideInCommands does nothing unless the rows are for a saved page.
 func hideInCommands(ctx context.Context, rows []ripple.Row) {
 	for i := range rows {
-		rows[i].Command = redact.KnownIn(ctx).Text(rows[i].Command)
+		rows[i].Command = redact.SharedText(ctx, rows[i].Command)
 	}
 }
 
@@ -34,6 +34,7 @@ var numberedPlaceholder = regexp.MustCompile(regexp.QuoteMeta(redact.Hidden) + `
 // compare returns the fields that differ between two kv rows. A row that does not exist counts as empty.
 func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error) {
 	hide := redact.Numbered()
+	number := redact.NumberedCredentials()
 	var stored, values [2][]byte
 	for i, id := range []int64{before, after} {
 		var key string
@@ -41,7 +42,7 @@ func (p *Page) compare(ctx context.Context, before, after int64) ([]field, error
 		if err := row.Scan(&key, &stored[i]); err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return nil, fmt.Errorf("read row %d: %w", id, err)
 		}
-		values[i] = hide(key, redact.KnownIn(ctx).Messages(stored[i]))
+		values[i] = redact.SharedValue(ctx, hide(key, redact.KnownIn(ctx).Messages(stored[i])), number)
 	}
 	unnumber := func(text string) string { return numberedPlaceholder.ReplaceAllString(text, redact.Hidden) }
 	changed := ripple.CompareReadability(stored[0], stored[1]) // redaction hides that a Secret is unreadable

@@ -133,7 +133,7 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 	}
 	whole.Commands = slices.Clone(whole.Commands) // the live page shares them
 	for i, c := range whole.Commands {
-		whole.Commands[i].Title = known.Text(c.Title)
+		whole.Commands[i].Title = redact.SharedText(ctx, c.Title)
 	}
 	statements := prepared.On(p.store.Reader())
 	defer statements.Close()

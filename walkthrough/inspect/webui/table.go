@@ -245,7 +245,7 @@ func renderRow(ctx context.Context, t tables.Table, values []any, now int64) ren
 		}
 		row.texts[i] = tables.FillText(lasting, time.Unix(now, 0))
 		if c.SQL == "message" {
-			row.texts[i] = redact.KnownIn(ctx).Text(row.texts[i])
+			row.texts[i] = redact.SharedText(ctx, row.texts[i])
 		}
 		row.cells[i] = row.texts[i]
 		if began, grows := tables.CountsFrom(lasting); grows && began <= now+1 { // kubectl calls later ones invalid
@@ -294,7 +294,7 @@ func (p *Page) redactCells(ctx context.Context, t tables.Table, kv sqlstore.KV, 
 	if err := p.store.Reader().GetContext(ctx, &value, `SELECT value FROM kv WHERE id = ?`, kv.ID); err != nil {
 		return nil, fmt.Errorf("read row %d: %w", kv.ID, err)
 	}
-	if hidden := redact.Value(kv.Key, value); !bytes.Equal(hidden, value) {
+	if hidden := redact.SharedValue(ctx, redact.Value(kv.Key, value), redact.Hide); !bytes.Equal(hidden, value) {
 		return tables.LastingCellsOf(ctx, p.store.Reader(), t, string(hidden))
 	}
 	return cells, nil
