@@ -79,12 +79,13 @@ spec.devices[0].capacity[m].requestPolicy.validValues: Invalid value: "3": defau
 }
 
 func TestAnAllocationNeverChanges(t *testing.T) {
+	scheduler := &kinds.Context{Verb: "patch", Ctx: t.Context(), Cluster: &kinds.Cluster{Access: grant{only: "patch binding /"}}}
 	of := func(device string) *resourcev1.ResourceClaim {
 		return parse[resourcev1.ResourceClaim](t, `{spec: {devices: {requests: [{name: r}]}}, status: {allocation: {devices: {results: [{request: r, driver: d, pool: p, device: `+device+`}]}}}}`)
 	}
-	check(t, "another device", validateClaimStatus(nil, of("b"), of("a")), "status.allocation: Invalid value: null: field cannot be modified once set")
-	check(t, "the same", validateClaimStatus(nil, of("a"), of("a")), "")
-	check(t, "the first", validateClaimStatus(nil, of("a"), &resourcev1.ResourceClaim{}), "")
+	check(t, "another device", validateClaimStatus(scheduler, of("b"), of("a")), "status.allocation: Invalid value: null: field cannot be modified once set")
+	check(t, "the same", validateClaimStatus(scheduler, of("a"), of("a")), "")
+	check(t, "the first", validateClaimStatus(scheduler, of("a"), &resourcev1.ResourceClaim{}), "")
 }
 
 func TestAFieldThatIsDroppedCounts(t *testing.T) {
