@@ -25,7 +25,11 @@ var credentialWords = []string{
 }
 
 var (
-	urlPassword   = lazyregexp.New(`://[^\s:/@"]*:([^\s/"]+)@`)
+	urlPassword = lazyregexp.New(`://[^\s:/@"]*:([^\s/"]+)@`)
+	// dsnPassword matches the form of Go's MySQL driver, which has no scheme: USER:PASSWORD@tcp(HOST)/DATABASE.
+	dsnPassword = lazyregexp.New(`\w:([^\s/"][^\s"]*)@(?:\w*\(|/)`)
+	// switchValue matches the settings of a variable such as ALLOW_EMPTY_PASSWORD.
+	switchValue   = lazyregexp.New(`^(?i:yes|no|on|off|[01])$`)
 	assignedValue = lazyregexp.New(`^(?:\\?"([^"\n]*[^"\\\n])\\?"|'([^'\n]+)'|([^\s&;"]*[^\s&;"'\\]))`)
 	// indirection matches a variable, a command substitution, a template, a mask or a path.
 	indirection = lazyregexp.New(`^(\$[({]|\$[A-Za-z_]\w*$|\{\{|<.*>$|(/[a-z\d._-]+)+/?$)`)
@@ -62,7 +66,8 @@ func nameOf(object map[string]any, field string) string {
 
 // literal replaces a value unless it is a common setting, or only says where the credential is.
 func (replace Replacer) literal(name, value string) string {
-	if value == "" || value == Hidden || textmask.IsOrdinary(name, value) || indirection().MatchString(value) {
+	isSetting := textmask.IsOrdinary(name, value) || switchValue().MatchString(value)
+	if value == "" || value == Hidden || isSetting || indirection().MatchString(value) {
 		return value
 	}
 	return replace(name, value)
@@ -80,6 +85,9 @@ func CredentialsInText(text string, replace Replacer) string {
 			if !strings.HasPrefix(text[at[1]:], "sha256:") { // docker://nginx:1.27@sha256:...
 				add("password", at[2], at[3])
 			}
+		}
+		for _, at := range dsnPassword().FindAllStringSubmatchIndex(text, -1) {
+			add("password", at[2], at[3])
 		}
 	}
 	for _, at := range assignments(text) {

@@ -20,7 +20,9 @@ func TestCredentialsOutsideSecrets(t *testing.T) {
 		`{"args":["--api-key=X","sh -c 'PGPASSWORD=X'","token=\"X\" pwd='X' a=b","https://a/?token=X\u0026b=c"]}`,
 		`{"data":{"app.env":"A=1\nDB_PASS=X\nB=2","client-secret":"X"},"spec":{"adminPassword":"X"}}`,
 		`{"annotations":{"applied":"{\"env\":[{\"name\":\"TOKEN\",\"value\":\"X\"}]}"}}`,
+		`{"args":["app:X@tcp(mysql:3306)/shop","--dsn=app:X@(mysql)/","app:X@unix(/run/s)/db","app:X@/db"]}`,
 
+		`{"env":[{"name":"ALLOW_EMPTY_PASSWORD","value":"yes"}],"args":["RANDOM_PASSWORD=1","use-token=Off"]}`,
 		`{"env":[{"name":"PWD","value":"/app"},{"name":"USE_TOKEN","value":"true"},{"name":"TOKEN","value":""}]}`,
 		`{"args":["redis://:$(PASSWORD)@cache","PASSWORD=$(cat f) TOKEN=${T} pass=$P"]}`,
 		`{"annotations":{"auth-secret":"basic-auth"}, "spec":{"tlsSecret":"web-tls","automountToken":false}}`,
