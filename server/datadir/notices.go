@@ -17,7 +17,7 @@ var (
 	lacksEmptyDirs = noticeRule{
 		`SELECT EXISTS (SELECT 1 FROM live JOIN kv USING (id)
 			WHERE live.key GLOB '/registry/pods/*' AND instr(kv.value, '"emptyDir":'))`,
-		"the files in emptyDir volumes are not copied, so those volumes will be empty",
+		"the files in emptyDir volumes are not copied",
 	}
 	hasDeletedSecrets = noticeRule{
 		`SELECT EXISTS (SELECT 1 FROM kv
