@@ -74,12 +74,16 @@ func unusedPort(t *testing.T) string {
 }
 
 // caddyOptions keep Caddy on the loopback interface, with its own certificate authority, which only the test trusts.
+// HTTP/3 is off, because the port's reservation holds its UDP twin.
 const caddyOptions = `{
 	admin off
 	local_certs
 	skip_install_trust
 	auto_https disable_redirects
 	default_bind 127.0.0.1
+	servers {
+		protocols h1 h2
+	}
 }
 `
 
