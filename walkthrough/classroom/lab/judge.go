@@ -114,7 +114,8 @@ func isTidy() bool {
 func watchMemory(ctx context.Context) {
 	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
 	for tick := time.NewTicker(10 * time.Millisecond); ctx.Err() == nil; <-tick.C {
-		if metrics.Read(sample); sample[0].Value.Uint64() > maxMemory {
+		metrics.Read(sample)
+		if sample[0].Value.Uint64() > maxMemory {
 			os.Exit(outOfRoom)
 		}
 	}
