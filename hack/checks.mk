@@ -41,7 +41,7 @@ crosscheck: ## Type-check kuberow for macOS and Windows, without compiling it
 # A file that was only moved is not new. Git finds such files by their similarity.
 # The comparison starts at the root even for a nested module, whose files may have come from elsewhere.
 ADDED = git diff --find-renames=30% -l0 --diff-filter=A --name-only $(LINT_BASELINE) -- '*.go' | grep -vxFf hack/lint-exempt.txt
-GOLANGCI_LINT ?= $(CURDIR)/bin/golangci-lint-2.12.2
+GOLANGCI_LINT ?= $(CURDIR)/bin/golangci-lint-2.16.0
 ACTIONLINT ?= $(CURDIR)/bin/actionlint-1.7.12
 LINTERS = $(patsubst $(CURDIR)/%,%,$(filter $(CURDIR)/bin/%,$(GOLANGCI_LINT) $(ACTIONLINT)))
 lint: $(LINTERS) ## Run actionlint, and plainlint, golangci-lint, ESLint and tsc on the files added after LINT_BASELINE (needs npm)

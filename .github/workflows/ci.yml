@@ -72,7 +72,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: make bin/noskip test GOTEST=bin/noskip
       - uses: mamba-org/setup-micromamba@v3 # for Helm and the older kubectls
@@ -93,7 +93,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: go run ./internal/tools/build
       - run: go test -v -count=1 ./test/smoke ./internal/base/errno ./internal/base/program
@@ -107,6 +107,6 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: make vulncheck

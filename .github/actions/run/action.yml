@@ -13,7 +13,7 @@ runs:
     - id: go
       uses: actions/setup-go@v7
       with:
-        go-version: 1.26.x
+        go-version: 1.27.x
         check-latest: true
         cache: false # it has one key for all jobs
     - uses: mamba-org/setup-micromamba@v3

@@ -1,6 +1,6 @@
 module kuberow/hack/programs/sqlite337
 
-go 1.26.0
+go 1.27.0
 
 require (
 	modernc.org/libc v1.14.5

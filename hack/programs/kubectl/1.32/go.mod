@@ -1,6 +1,6 @@
 module kuberow/hack/programs/kubectl/1.32
 
-go 1.26.0
+go 1.27.0
 
 require (
 	k8s.io/client-go v0.32.3
