@@ -74,6 +74,10 @@ jobs:
         with:
           go-version: 1.27.x
           check-latest: true
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          package-manager-cache: false
       - run: make bin/noskip test GOTEST=bin/noskip
       - uses: mamba-org/setup-micromamba@v3 # for Helm and the older kubectls
       - run: make test-long PART=units GOTEST=bin/noskip

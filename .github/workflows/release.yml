@@ -25,6 +25,10 @@ jobs:
           go-version: 1.27.x
           check-latest: true
           cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          package-manager-cache: false
       - run: make release
       - name: Test the Linux binary, and check that the tag is its version
         run: |

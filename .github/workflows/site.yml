@@ -21,6 +21,9 @@ jobs:
         with:
           go-version: 1.27.x
           check-latest: true
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - id: pages
         uses: actions/configure-pages@v6
       - run: make site SOURCE_URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_SHA"

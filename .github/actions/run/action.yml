@@ -16,6 +16,9 @@ runs:
         go-version: 1.27.x
         check-latest: true
         cache: false # it has one key for all jobs
+    - uses: actions/setup-node@v6
+      with:
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v3
     - id: cache
       uses: actions/cache/restore@v5
