@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -90,7 +90,7 @@ func (c auditedClient) write(ctx context.Context, verb string, w kinds.Write, wr
 func (c auditedClient) tell(verb string, start time.Time, rule audit.RequestAuditConfig, notes *audit.AuditContext, res *kinds.Resource, w *kinds.Write, obj runtime.Object, err error) {
 	t := &trail{audit: c.audit, rule: rule, notes: notes, event: auditv1.Event{
 		TypeMeta: metav1.TypeMeta{Kind: "Event", APIVersion: auditv1.SchemeGroupVersion.String()},
-		Level:    auditv1.Level(rule.Level), AuditID: types.UID(uuid.NewString()), Verb: verb, User: auditUser(w.User),
+		Level:    auditv1.Level(rule.Level), AuditID: types.UID(uuid.New().String()), Verb: verb, User: auditUser(w.User),
 		RequestURI: rest.WritePath(res, w), UserAgent: w.Agent, SourceIPs: []string{"127.0.0.1"},
 		RequestReceivedTimestamp: metav1.NewMicroTime(start),
 		ObjectRef: &auditv1.ObjectReference{Resource: res.Name, Namespace: w.Namespace, Name: w.Name,

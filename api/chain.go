@@ -8,8 +8,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
@@ -186,7 +186,7 @@ func auditID(req *http.Request) string {
 	if id := req.Header.Get("Audit-Id"); id != "" {
 		return id
 	}
-	return uuid.NewString()
+	return uuid.New().String()
 }
 
 // impersonate finds out as whom the request is made: a.User becomes that user.

@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"sync/atomic"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/julienschmidt/httprouter"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -160,7 +160,7 @@ func (c *Config) fill() {
 		c.Random = randomSuffix
 	}
 	if c.UID == nil {
-		c.UID = func() types.UID { return types.UID(uuid.NewString()) }
+		c.UID = func() types.UID { return types.UID(uuid.New().String()) }
 	}
 	if c.RequestTimeout == 0 {
 		c.RequestTimeout = defaultRequestTimeout

@@ -8,8 +8,8 @@ import (
 	"io"
 	randv2 "math/rand/v2"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
 	clocktesting "k8s.io/utils/clock/testing"
@@ -95,7 +95,10 @@ func (d *draws) suffix(n int) string {
 }
 
 func (d *draws) uid() types.UID {
-	id, _ := uuid.NewRandomFromReader(d)
+	var id uuid.UUID
+	_, _ = d.Read(id[:])      // never fails
+	id[6] = id[6]&0x0f | 0x40 // version 4
+	id[8] = id[8]&0x3f | 0x80 // the variant of RFC 9562
 	return types.UID(id.String())
 }
 
