@@ -3,12 +3,13 @@ package manual
 import (
 	"fmt"
 	"html/template"
+	"io"
 	"regexp"
 	"strings"
 
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/renderer"
-	"github.com/yuin/goldmark/util"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/renderer"
+	"github.com/yuin/goldmark/v2/renderer/html"
 
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/manual/book"
@@ -32,20 +33,15 @@ type queryData struct {
 // timelineData is what the template "timeline" shows.
 type timelineData struct{ File, Title string }
 
-func (c *chapterRenderer) extend(r renderer.Renderer) {
-	r.AddOptions(renderer.WithNodeRenderers(util.Prioritized(c, 0)))
-}
-
-// RegisterFuncs implements renderer.NodeRenderer.
-func (c *chapterRenderer) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
-	block := func(w util.BufWriter, source []byte, n ast.Node, entering bool) (ast.WalkStatus, error) {
+// option makes a renderer leave code and HTML blocks to c.
+func (c *chapterRenderer) option() html.Option {
+	block := html.NodeRendererFunc(func(w io.Writer, source []byte, n ast.Node, entering bool, _ renderer.Context) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
 		return ast.WalkContinue, c.block(w, source, n)
-	}
-	r.Register(ast.KindFencedCodeBlock, block)
-	r.Register(ast.KindHTMLBlock, block)
+	})
+	return html.WithNodeRenderers(map[ast.NodeKind]html.NodeRenderer{ast.KindCodeBlock: block, ast.KindHTMLBlock: block})
 }
 
 // detailsTag matches the only raw HTML that a chapter may use.
@@ -53,12 +49,12 @@ var detailsTag = regexp.MustCompile(`^(<details><summary>[^<]+</summary>|</detai
 
 var timelineMark = regexp.MustCompile(`^<!-- timeline: (.*) -->`)
 
-func (c *chapterRenderer) block(w util.BufWriter, source []byte, n ast.Node) (err error) {
-	text := string(n.Lines().Value(source))
+func (c *chapterRenderer) block(w io.Writer, source []byte, n ast.Node) (err error) {
+	text := blockText(n, source)
 	switch {
 	case n.Kind() == ast.KindHTMLBlock:
 		if detailsTag.MatchString(text) {
-			_, err = w.WriteString(text)
+			_, err = io.WriteString(w, text)
 		} else if mark := timelineMark.FindStringSubmatch(text); mark != nil && c.timeline != "" {
 			err = c.layout.ExecuteTemplate(w, "timeline", timelineData{c.timeline, mark[1]})
 		}
@@ -67,7 +63,7 @@ func (c *chapterRenderer) block(w util.BufWriter, source []byte, n ast.Node) (er
 	case language(n, source) == "sql":
 		query := queryData{Text: text, SQLBox: c.sqlBox}
 		if language(n.NextSibling(), source) == "text" {
-			query.Rows = book.ParseTable(string(n.NextSibling().Lines().Value(source)))
+			query.Rows = book.ParseTable(blockText(n.NextSibling(), source))
 		}
 		if query.Rows == nil {
 			return fmt.Errorf("no result follows the query %q", text)
@@ -84,8 +80,20 @@ func (c *chapterRenderer) block(w util.BufWriter, source []byte, n ast.Node) (er
 }
 
 func language(n ast.Node, source []byte) string {
-	if code, ok := n.(*ast.FencedCodeBlock); ok {
-		return string(code.Language(source))
+	if code, ok := n.(*ast.CodeBlock); ok {
+		name, _ := code.Language(source)
+		return name
+	}
+	return ""
+}
+
+// blockText returns the contents of a code or HTML block.
+func blockText(n ast.Node, source []byte) string {
+	switch n := n.(type) {
+	case *ast.CodeBlock:
+		return n.Value.Str(source)
+	case *ast.HTMLBlock:
+		return n.Value.Str(source)
 	}
 	return ""
 }

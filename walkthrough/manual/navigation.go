@@ -3,8 +3,8 @@ package manual
 import (
 	"slices"
 
-	"github.com/yuin/goldmark/ast"
-	tableast "github.com/yuin/goldmark/extension/ast"
+	"github.com/yuin/goldmark/v2/ast"
+	tableast "github.com/yuin/goldmark/v2/extension/ast"
 )
 
 // guideHeading begins the part of the index page that lists the pages for a newcomer.

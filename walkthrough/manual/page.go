@@ -9,10 +9,10 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/text"
 
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/manual/book"
@@ -41,7 +41,7 @@ type Section struct {
 	offset int    // of the heading's line in the page's source
 }
 
-func markdown() goldmark.Markdown { return goldmark.New(goldmark.WithExtensions(extension.Table)) }
+var markdownParser = parser.New(parser.WithExtensions(extension.NewTableParser()))
 
 const lessonsDir = "walkthrough/lessons"
 
@@ -64,16 +64,16 @@ func parsePage(file string, source []byte) *Page {
 		source = failMark.ReplaceAll(source, nil)
 	}
 	p := &Page{Name: pageName(file), Title: pageName(file), path: file, source: source}
-	p.document = markdown().Parser().Parse(text.NewReader(source))
+	p.document = markdownParser.Parse(source)
 	for _, link := range linksIn(p.document) {
-		link.Destination = []byte(p.resolve(string(link.Destination)))
+		setDestination(link, p.resolve(link.Destination.Value(source)))
 	}
 	used := map[string]bool{}
 	for n := p.document.FirstChild(); n != nil; n = n.NextSibling() {
 		content := p.textOf(n)
 		if heading, ok := n.(*ast.Heading); ok {
 			anchor := newAnchor(content, used)
-			heading.SetAttributeString("id", anchor)
+			heading.SetAttribute("id", text.NewMultiLineValue(anchor, text.IdentityDecoder))
 			offset := bytes.LastIndexByte(source[:heading.Pos()], '\n') + 1
 			p.Sections = append(p.Sections, Section{Level: heading.Level, Heading: content, Anchor: anchor, offset: offset})
 			p.Title = p.Sections[0].Heading
@@ -168,17 +168,19 @@ func descendants(root ast.Node) []ast.Node {
 func (p *Page) textOf(root ast.Node) string {
 	var b strings.Builder
 	for _, n := range descendants(root) {
-		if n.Type() == ast.TypeBlock {
+		if _, isBlock := n.(ast.BlockNode); isBlock {
 			b.WriteByte(' ')
 		}
 		switch n := n.(type) {
 		case *ast.Text:
-			b.Write(n.Value(p.source))
+			b.WriteString(n.Value.Value(p.source))
 			if n.SoftLineBreak() {
 				b.WriteByte(' ')
 			}
-		case *ast.FencedCodeBlock:
-			b.Write(n.Lines().Value(p.source))
+		case *ast.CodeSpan:
+			b.WriteString(n.Value.Value(p.source))
+		case *ast.CodeBlock:
+			b.WriteString(n.Value.Str(p.source))
 		}
 	}
 	return strings.Join(strings.Fields(b.String()), " ")
@@ -193,12 +195,19 @@ func linksIn(root ast.Node) (links []*ast.Link) {
 	return links
 }
 
+func setDestination(link *ast.Link, address string) {
+	link.Destination = text.NewSingleLineValue(address, text.IdentityDecoder)
+}
+
+// destination needs no source, because parsePage has set the destination of every link.
+func destination(link *ast.Link) string { return link.Destination.Str(nil) }
+
 // target returns the page that a link leads to, or nil, and the link's anchor with its #.
 func (m *Manual) target(link *ast.Link) (*Page, string) {
-	file, _, _ := strings.Cut(string(link.Destination), "#")
+	file, _, _ := strings.Cut(destination(link), "#")
 	for _, p := range m.Pages {
 		if "/"+p.path == file || "/"+p.path == file+"/README.md" {
-			return p, string(link.Destination[len(file):])
+			return p, destination(link)[len(file):]
 		}
 	}
 	return nil, ""

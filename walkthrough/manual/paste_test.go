@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/v2/ast"
 	"mvdan.cc/sh/v3/syntax"
 )
 
@@ -75,9 +75,8 @@ func offeredCommands(p *Page) (scripts []string) {
 			return ast.WalkContinue, nil
 		}
 		switch n := node.(type) {
-		case *ast.FencedCodeBlock:
-			code := string(n.Lines().Value(p.source))
-			scripts = append(scripts, commandsOfBlock(p, string(n.Language(p.source)), code)...)
+		case *ast.CodeBlock:
+			scripts = append(scripts, commandsOfBlock(p, language(n, p.source), n.Value.Str(p.source))...)
 		case *ast.CodeSpan:
 			if text := p.textOf(n); isCommand(text) {
 				scripts = append(scripts, text)

@@ -11,7 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/renderer/html"
+	"github.com/yuin/goldmark/v2/text"
 
 	"kuberow/walkthrough/manual/book"
 	"kuberow/walkthrough/manual/passage"
@@ -102,16 +105,16 @@ func (m *Manual) render(layout *template.Template, p *Page, edition Edition) ([]
 	if edition.URL != "" {
 		data.PreviewImage = strings.TrimSuffix(edition.URL, "/") + "/" + previewImage
 	}
-	renderer := markdown().Renderer()
+	options := []html.Option{html.WithExtensions(extension.NewTableHTMLRenderer())}
 	if p.InBook() {
 		data.Next = m.Groups[data.OpenGroup].after(p)
 		chapter := &chapterRenderer{
 			layout: layout, sqlBox: edition.SQLBox, databases: edition.Databases[p.Name], timeline: data.Timeline,
 		}
-		chapter.extend(renderer)
+		options = append(options, chapter.option())
 	}
 	var body, out bytes.Buffer
-	if err := renderer.Render(&body, source, document); err != nil {
+	if err := html.New(options...).Render(&body, source, document); err != nil {
 		return nil, err
 	}
 	data.Body = template.HTML(focusable.Replace(body.String()))
@@ -125,18 +128,18 @@ var focusable = strings.NewReplacer("<pre>", `<pre tabindex="0">`, "<table>", `<
 // relink makes a link between the repository's files work in the site.
 func (m *Manual) relink(link *ast.Link, sourceURL string) {
 	page, anchor := m.target(link)
-	file, outside := strings.CutPrefix(string(link.Destination), "/")
+	file, outside := strings.CutPrefix(destination(link), "/")
 	switch {
 	case page != nil:
-		link.Destination = []byte(page.File() + anchor)
+		setDestination(link, page.File()+anchor)
 	case outside && sourceURL != "":
-		link.Destination = []byte(strings.TrimSuffix(sourceURL, "/") + "/" + file)
+		setDestination(link, strings.TrimSuffix(sourceURL, "/")+"/"+file)
 	case outside:
-		label := ast.NewEmphasis(1)
-		label.SetAttributeString("title", file+" in kuberow's source")
+		label := ast.NewEmphasis()
+		label.SetAttribute("title", text.NewMultiLineValue(file+" in kuberow's source", text.IdentityDecoder))
 		for link.HasChildren() {
-			label.AppendChild(label, link.FirstChild())
+			label.AppendChild(link.FirstChild())
 		}
-		link.Parent().ReplaceChild(link.Parent(), link, label)
+		link.Parent().ReplaceChild(link, label)
 	}
 }

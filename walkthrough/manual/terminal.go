@@ -8,8 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark/ast"
-	tableast "github.com/yuin/goldmark/extension/ast"
+	"github.com/yuin/goldmark/v2/ast"
+	tableast "github.com/yuin/goldmark/v2/extension/ast"
+	"github.com/yuin/goldmark/v2/text"
 
 	"kuberow/internal/base/screen"
 )
@@ -120,11 +121,11 @@ var markdownLink = regexp.MustCompile(`\[([^\[\]]*)\]\(([^()\s]+)\)`)
 func (m *Manual) withTargets(p *Page) *Page {
 	targets := map[string]string{}
 	for _, link := range linksIn(p.document) {
-		file, _, _ := strings.Cut(string(link.Destination), "#")
+		file, _, _ := strings.Cut(destination(link), "#")
 		if page, _ := m.target(link); page != nil {
-			targets[string(link.Destination)] = page.Name
+			targets[destination(link)] = page.Name
 		} else if path, inRepository := strings.CutPrefix(file, "/"); inRepository {
-			targets[string(link.Destination)] = path
+			targets[destination(link)] = path
 		}
 	}
 	source := markdownLink.ReplaceAllStringFunc(p.Source(), func(link string) string {
@@ -147,8 +148,9 @@ func (p *Page) withoutWideTables(width int) string {
 		if !ok || p.leadingWidth(table)+lastColumn <= width {
 			continue
 		}
-		firstRow := table.FirstChild().FirstChild().Lines().At(0).Start
-		lastRow := table.LastChild().FirstChild().Lines().At(0).Start
+		rows := screen.TableRows(table)
+		firstRow := cellSource(rows[0].FirstChild())[0].Start
+		lastRow := cellSource(rows[len(rows)-1].FirstChild())[0].Start
 		b.Write(p.source[copied : bytes.LastIndexByte(p.source[:firstRow], '\n')+1])
 		b.WriteString(p.asList(table))
 		restOfLine, _, _ := bytes.Cut(p.source[lastRow:], []byte("\n"))
@@ -161,8 +163,8 @@ func (p *Page) withoutWideTables(width int) string {
 // leadingWidth estimates the width of all columns but the last.
 func (p *Page) leadingWidth(table *tableast.Table) (sum int) {
 	const gap = 2
-	widths := make([]int, len(table.Alignments)-1)
-	for row := table.FirstChild(); row != nil; row = row.NextSibling() {
+	widths := make([]int, table.FirstChild().ChildCount()-1)
+	for _, row := range screen.TableRows(table) {
 		cell := row.FirstChild()
 		for i := range widths {
 			widths[i] = max(widths[i], len(p.textOf(cell)))
@@ -178,7 +180,7 @@ func (p *Page) leadingWidth(table *tableast.Table) (sum int) {
 func (p *Page) asList(table *tableast.Table) string {
 	var b strings.Builder
 	headings := p.cells(table.FirstChild())
-	for row := table.FirstChild().NextSibling(); row != nil; row = row.NextSibling() {
+	for _, row := range screen.TableRows(table)[1:] {
 		for i, cell := range p.cells(row) {
 			label := ""
 			if headings[i] != "" {
@@ -194,10 +196,12 @@ func (p *Page) asList(table *tableast.Table) string {
 	return b.String()
 }
 
+func cellSource(cell ast.Node) []text.Segment { return cell.(ast.BlockNode).Source() }
+
 // cells returns the Markdown of a row's cells.
 func (p *Page) cells(row ast.Node) (all []string) {
 	for cell := row.FirstChild(); cell != nil; cell = cell.NextSibling() {
-		all = append(all, strings.ReplaceAll(string(cell.Lines().Value(p.source)), `\|`, "|"))
+		all = append(all, strings.ReplaceAll(text.NewLines(cellSource(cell)).Str(p.source), `\|`, "|"))
 	}
 	return all
 }

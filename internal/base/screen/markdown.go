@@ -3,14 +3,15 @@ package screen
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	tableast "github.com/yuin/goldmark/extension/ast"
-	mdtext "github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	tableast "github.com/yuin/goldmark/v2/extension/ast"
+	"github.com/yuin/goldmark/v2/parser"
+	mdtext "github.com/yuin/goldmark/v2/text"
 )
 
 // The texts of lessons and labs are CommonMark with tables. Here they become lines of a terminal.
@@ -66,7 +67,7 @@ type layout struct {
 
 func (s Screen) parse(text string) (*layout, ast.Node) {
 	l := &layout{Screen: s, source: []byte(text)}
-	return l, goldmark.New(goldmark.WithExtensions(extension.Table)).Parser().Parse(mdtext.NewReader(l.source))
+	return l, parser.New(parser.WithExtensions(extension.NewTableParser())).Parse(l.source)
 }
 
 // block returns the lines of a block, without the last line break.
@@ -74,13 +75,13 @@ func (l *layout) block(n ast.Node, width int) string {
 	switch n := n.(type) {
 	case *ast.Heading:
 		return l.Paint(Strong, l.inline(n))
-	case *ast.FencedCodeBlock, *ast.CodeBlock:
-		return strings.TrimSuffix(l.code(l.lines(n)), "\n")
+	case *ast.CodeBlock:
+		return strings.TrimSuffix(l.code(l.lines(n.Value)), "\n")
 	case *ast.HTMLBlock:
-		if n.HTMLBlockType == ast.HTMLBlockType2 { // a comment
+		if n.HTMLBlockKind == ast.HTMLBlockKind2 { // a comment
 			return ""
 		}
-		return l.lines(n)
+		return l.lines(n.Value)
 	case *ast.ThematicBreak:
 		return "---"
 	case *ast.Blockquote:
@@ -89,8 +90,14 @@ func (l *layout) block(n ast.Node, width int) string {
 		return l.list(n, width)
 	case *tableast.Table:
 		return l.table(n, width)
+	case *ast.Paragraph:
+		return l.paragraph(n, width)
 	}
-	if rows := l.lines(n); strings.HasPrefix(rows, "|") { // a table without a header, as earlier releases accepted
+	return ""
+}
+
+func (l *layout) paragraph(n *ast.Paragraph, width int) string {
+	if rows := l.lines(mdtext.NewLines(n.Source())); strings.HasPrefix(rows, "|") { // a table without a header, as earlier releases accepted
 		first, _, _ := strings.Cut(rows, "\n")
 		columns := max(1, strings.Count(strings.TrimRight(first, "| "), "|"))
 		again, document := l.parse(strings.Repeat("| ", columns) + "|\n" + strings.Repeat("|-", columns) + "|\n" + rows)
@@ -101,8 +108,8 @@ func (l *layout) block(n ast.Node, width int) string {
 	return fill(l.inline(n), width)
 }
 
-func (l *layout) lines(n ast.Node) string {
-	return strings.TrimSuffix(string(n.Lines().Value(l.source)), "\n")
+func (l *layout) lines(text mdtext.Lines) string {
+	return strings.TrimSuffix(text.Str(l.source), "\n")
 }
 
 func (l *layout) children(parent ast.Node, width int, separator string) string {
@@ -155,11 +162,21 @@ func (s Screen) code(text string) string {
 	return b.String()
 }
 
+// TableRows returns a table's header, and then the rows of its body.
+func TableRows(table *tableast.Table) []ast.Node {
+	header := table.FirstChild()
+	rows := []ast.Node{header}
+	if body := header.NextSibling(); body != nil {
+		rows = slices.AppendSeq(rows, body.Children())
+	}
+	return rows
+}
+
 // table sets cells in columns, of which the last takes as many lines as it needs. It omits an empty header.
 func (l *layout) table(table *tableast.Table, width int) string {
 	var rows [][]string
-	widths := make([]int, len(table.Alignments))
-	for row := table.FirstChild(); row != nil; row = row.NextSibling() {
+	widths := make([]int, table.FirstChild().ChildCount())
+	for _, row := range TableRows(table) {
 		var cells []string
 		for cell := row.FirstChild(); cell != nil && len(cells) < len(widths); cell = cell.NextSibling() {
 			text := l.inline(cell)

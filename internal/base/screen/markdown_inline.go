@@ -4,8 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/util"
+	"github.com/yuin/goldmark/v2/ast"
 )
 
 // inline returns the text within a node. Its marks become colors; without colors, code keeps its marks.
@@ -20,34 +19,31 @@ func (l *layout) inline(parent ast.Node) string {
 func (l *layout) span(n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.Text:
-		text := string(n.Value(l.source))
+		text := withoutControls(n.Value.Value(l.source))
 		switch {
-		case n.IsRaw():
-			return strings.ReplaceAll(text, "\n", " ")
 		case n.HardLineBreak():
-			return unescape(text) + "\n"
+			return text + "\n"
 		case n.SoftLineBreak():
-			return unescape(text) + " "
+			return text + " "
 		}
-		return unescape(text)
+		return text
 	case *ast.CodeSpan:
+		code := n.Value.Value(l.source)
 		if !l.Color {
-			return "`" + l.inline(n) + "`"
+			return "`" + code + "`"
 		}
-		return l.Paint(Typed, l.inline(n))
-	case *ast.Emphasis:
-		if n.Level == 2 {
-			return l.Paint(Strong, l.inline(n))
-		}
+		return l.Paint(Typed, code)
+	case *ast.Strong:
+		return l.Paint(Strong, l.inline(n))
 	case *ast.AutoLink:
-		return string(n.Label(l.source))
+		return n.Label.Str(l.source)
 	case *ast.Link:
-		l.addAddress(string(n.Destination))
+		l.addAddress(n.Destination.Value(l.source))
 	case *ast.Image:
-		l.addAddress(string(n.Destination))
+		l.addAddress(n.Destination.Value(l.source))
 		return "[image: " + l.inline(n) + "]"
 	case *ast.RawHTML: // more often a placeholder such as <name> than a tag
-		if text := string(n.Segments.Value(l.source)); !strings.HasPrefix(text, "<!--") {
+		if text := n.Value.Str(l.source); !strings.HasPrefix(text, "<!--") {
 			return strings.ReplaceAll(text, "\n", " ")
 		}
 	}
@@ -56,17 +52,16 @@ func (l *layout) span(n ast.Node) string {
 
 func (l *layout) addAddress(destination string) {
 	if strings.Contains(destination, "://") {
-		l.addresses = append(l.addresses, unescape(destination))
+		l.addresses = append(l.addresses, withoutControls(destination))
 	}
 }
 
-// unescape resolves backslashes and entities. Callers have escaped the control characters, but an entity can name one.
-func unescape(text string) string {
-	resolved := util.ResolveEntityNames(util.ResolveNumericReferences(util.UnescapePunctuations([]byte(text))))
+// withoutControls replaces control characters. Callers have escaped those in the source, but an entity can name one.
+func withoutControls(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r != '\t' && unicode.In(r, unicode.Cc, unicode.Bidi_Control) {
 			return unicode.ReplacementChar
 		}
 		return r
-	}, string(resolved))
+	}, text)
 }

@@ -9,9 +9,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/parser"
 
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/exercise"
@@ -67,9 +66,9 @@ func imageName(address string) string {
 }
 
 func showsImage(markdown []byte, name string) (found bool) {
-	document := goldmark.DefaultParser().Parse(text.NewReader(markdown))
+	document := parser.New().Parse(markdown)
 	_ = ast.Walk(document, func(node ast.Node, _ bool) (ast.WalkStatus, error) {
-		if image, ok := node.(*ast.Image); ok && imageName(string(image.Destination)) == name {
+		if image, ok := node.(*ast.Image); ok && imageName(image.Destination.Value(markdown)) == name {
 			found = true
 		}
 		return ast.WalkContinue, nil

@@ -5,8 +5,9 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	mdhtml "github.com/yuin/goldmark/v2/renderer/html"
 
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/manual/passage"
@@ -16,7 +17,8 @@ import (
 var browser = screen.Screen{Browser: true, Color: true}
 
 var (
-	markdown = goldmark.New(goldmark.WithExtensions(extension.Table))
+	markdownParser   = parser.New(parser.WithExtensions(extension.NewTableParser()))
+	markdownRenderer = mdhtml.New(mdhtml.WithExtensions(extension.NewTableHTMLRenderer()))
 	// headless matches the first row of a table of commands, which has no header.
 	headless = regexp.MustCompile("(^|\n\n)(\\|[^|\n]*\\|[^|\n]*\\|\n\\| *`)")
 
@@ -36,8 +38,8 @@ func toHTML(text string) string {
 		for paragraph := range strings.SplitSeq(plain, "\n\n") {
 			b.WriteString(paragraphHTML(strings.Trim(paragraph, "\n")))
 		}
-		source = headless.ReplaceAllString(passage.Hosted(source), "$1| | |\n|-|-|\n$2")
-		_ = markdown.Convert([]byte(source), &b) // writing to a Builder cannot fail
+		markdown := []byte(headless.ReplaceAllString(passage.Hosted(source), "$1| | |\n|-|-|\n$2"))
+		_ = markdownRenderer.Render(&b, markdown, markdownParser.Parse(markdown)) // writing to a Builder cannot fail
 	}
 	return markCommands(b.String())
 }
