@@ -59,8 +59,10 @@ endif
 test-all: test-tools test test-long clients answers storage-tests ## Run test, test-long, clients, answers and storage-tests; omits these targets: OMITTED
 	@echo "Not run: $(OMITTED)"
 
+# bin holds the source of earlier releases, which another gofmt formatted.
+FORMATTED = $(filter-out bin bin/,$(wildcard *.go */))
 fmt: ## Format the Go files
-	gofmt -w .
+	gofmt -w $(FORMATTED)
 
 generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql

@@ -28,7 +28,7 @@ verify: compat vet ## Run compat and vet
 # Every build tag of this module's tests. go vet also compiles the suites that CI does not run.
 TAGS = $(shell sed -n 's/^ *build-tags: \[\(.*\)\]/\1/p' .golangci.yml | tr -d ' ')
 vet: ## Check formatting, the layers, the modules' versions, CI's parts, go vet, go.mod and the embedded copy of schema.sql
-	@unformatted=$$(gofmt -l .) && [ -z "$$unformatted" ] || { echo "$$unformatted"; echo "Run make fmt."; exit 1; }
+	@unformatted=$$(gofmt -l $(FORMATTED)) && [ -z "$$unformatted" ] || { echo "$$unformatted"; echo "Run make fmt."; exit 1; }
 	go test -vet=off -count=1 ./hack/layout
 	go test -vet=off -count=1 -run 'TestCI(RunsEveryTest|ListsEveryStep)' ./hack/affected
 	$(if $(CHECKED),go vet -tags $(TAGS) $(CHECKED))

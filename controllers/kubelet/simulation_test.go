@@ -127,8 +127,8 @@ func TestDeletedPodShowsWhetherItWasKilled(t *testing.T) {
 	for container, want := range map[string]string{
 		"command: [sleep, infinity]":                 "^Error",
 		shell("trap 'exit 0' TERM; sleep 99 & wait"): "^Completed",
-		"image: nginx":            "^Completed",
-		"image: example.com/shop": "^Completed",
+		"image: nginx":                               "^Completed",
+		"image: example.com/shop":                    "^Completed",
 	} {
 		s := startPod(t, false, container, "restartPolicy: Always")
 		s.run(0)

@@ -164,9 +164,9 @@ func TestRedisAnswersOutsideClients(t *testing.T) {
 	big := fmt.Sprintf("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$%d\r\n%s\r\n", 1<<20, strings.Repeat("x", 1<<20))
 	for request, want := range map[string]string{
 		"PING\r\n\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\nQUIT\r\nPING\r\n": "+PONG\r\n$-1\r\n+OK\r\n",
-		"*1\r\n$99999999999\r\n":                                     "-ERR Protocol error*",
-		"*1\r\n*1\r\n":                                               "-ERR Protocol error*",
-		"POST / HTTP/1.1\r\n\r\nSET k 1\r\n":                         "",
+		"*1\r\n$99999999999\r\n":             "-ERR Protocol error*",
+		"*1\r\n*1\r\n":                       "-ERR Protocol error*",
+		"POST / HTTP/1.1\r\n\r\nSET k 1\r\n": "",
 	} {
 		if got := db.send(request); !matches(want, got) {
 			t.Errorf("%q: got %q, want %q", request, got, want)
