@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"compress/gzip"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -139,23 +140,23 @@ func (d *document) eachWaiting(visit func([]byte) error) error {
 	if err != nil {
 		return err
 	}
-	if err := eachValue(json.NewDecoder(in), visit); !errors.Is(err, io.EOF) {
+	if err := eachValue(newDecoder(in), visit); !errors.Is(err, io.EOF) {
 		return err
 	}
 	return nil
 }
 
 // eachValue visits the remaining values of an array and consumes its closing bracket. A stream ends with io.EOF.
-func eachValue(in *json.Decoder, visit func([]byte) error) error {
-	for in.More() {
-		var value json.RawMessage
-		if err := in.Decode(&value); err != nil {
+func eachValue(in *jsontext.Decoder, visit func([]byte) error) error {
+	for in.PeekKind() != jsontext.KindEndArray {
+		value, err := in.ReadValue()
+		if err != nil {
 			return err
 		}
-		if err := visit(value); err != nil {
+		if err := visit(value.Clone()); err != nil {
 			return err
 		}
 	}
-	_, err := in.Token()
+	_, err := in.ReadToken()
 	return err
 }

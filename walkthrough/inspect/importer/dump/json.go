@@ -2,25 +2,32 @@ package dump
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 )
 
+// newDecoder accepts what encoding/json does. Unlike its decoder, it tells truncated input from a syntax error.
+func newDecoder(r io.Reader) *jsontext.Decoder {
+	return jsontext.NewDecoder(r, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+}
+
 // readJSON reads any number of concatenated documents.
 func (f *file) readJSON(r io.Reader, depth int) error {
-	for in := json.NewDecoder(r); ; {
-		first, err := in.Token()
+	for in := newDecoder(r); ; {
+		first, err := in.ReadToken()
 		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err == nil {
-			err = f.newDocument(depth).decode(in, first)
+			err = f.newDocument(depth).decode(in, first.Kind())
 		}
+		syntax, isSyntax := errors.AsType[*jsontext.SyntacticError](err)
 		switch {
 		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 			return errors.New("the JSON is truncated")
-		case errors.As(err, new(*json.SyntaxError)):
-			return fmt.Errorf("invalid JSON after byte %d: %w", in.InputOffset(), err)
+		case isSyntax:
+			return fmt.Errorf("invalid JSON after byte %d: %w", syntax.ByteOffset, syntax.Err)
 		case err != nil:
 			return err
 		}
@@ -28,8 +35,8 @@ func (f *file) readJSON(r io.Reader, depth int) error {
 }
 
 // decode reads the rest of a document after its first token.
-func (d *document) decode(in *json.Decoder, first json.Token) error {
-	if first == json.Delim('[') { // as jq .items prints it
+func (d *document) decode(in *jsontext.Decoder, first jsontext.Kind) error {
+	if first == jsontext.KindBeginArray { // as jq .items prints it
 		d.startBareList()
 		err := eachValue(in, d.item)
 		if err == nil {
@@ -37,7 +44,7 @@ func (d *document) decode(in *json.Decoder, first json.Token) error {
 		}
 		return err
 	}
-	if first != json.Delim('{') {
+	if first != jsontext.KindBeginObject {
 		return d.Visit(Object{})
 	}
 	if err := eachField(in, func(name string) error { return d.decodeField(in, name) }); err != nil {
@@ -47,40 +54,39 @@ func (d *document) decode(in *json.Decoder, first json.Token) error {
 }
 
 // eachField has decode consume the value of each remaining field of an object, and consumes the closing brace.
-func eachField(in *json.Decoder, decode func(name string) error) error {
-	for in.More() {
-		name, err := in.Token()
+func eachField(in *jsontext.Decoder, decode func(name string) error) error {
+	for in.PeekKind() != jsontext.KindEndObject {
+		name, err := in.ReadToken()
 		if err == nil {
-			err = decode(fmt.Sprint(name))
+			err = decode(name.String())
 		}
 		if err != nil {
 			return err
 		}
 	}
-	_, err := in.Token()
+	_, err := in.ReadToken()
 	return err
 }
 
 // openItems consumes the first token of the field items, and reports whether it opens an array. It may be null.
-func openItems(in *json.Decoder) (bool, error) {
-	switch first, err := in.Token(); {
-	case err != nil || first == nil:
+func openItems(in *jsontext.Decoder) (bool, error) {
+	switch first, err := in.ReadToken(); {
+	case err != nil || first.Kind() == jsontext.KindNull:
 		return false, err
-	case first != json.Delim('['):
+	case first.Kind() != jsontext.KindBeginArray:
 		return false, errors.New("the top-level field items is not a list")
 	}
 	return true, nil
 }
 
-func (d *document) decodeField(in *json.Decoder, name string) error {
+func (d *document) decodeField(in *jsontext.Decoder, name string) error {
 	d.decoded++
 	if d.decoded > maxTopLevelFields {
 		return errTooManyFields
 	}
 	if name != "items" {
-		var value json.RawMessage
-		err := in.Decode(&value)
-		d.fields[name] = value
+		value, err := in.ReadValue()
+		d.fields[name] = value.Clone()
 		return err
 	}
 	if open, err := openItems(in); !open {

@@ -3,6 +3,7 @@ package dump
 import (
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
 )
@@ -16,15 +17,19 @@ type Page struct{ ResourceVersion, Continue string }
 // ReadPage calls visit for each item of an API server's response to a list request. It ignores the list's kind, which
 // a CRD can choose freely, so the items may have no type.
 func ReadPage(body io.Reader, visit func(Object) error) (page Page, err error) {
-	in := json.NewDecoder(body)
+	in := newDecoder(body)
 	hasItems := false
-	if first, err := in.Token(); first != json.Delim('{') {
+	if first, err := in.ReadToken(); first.Kind() != jsontext.KindBeginObject {
 		return page, cmp.Or(err, ErrNotAList)
 	}
 	err = eachField(in, func(name string) error {
 		switch name {
 		case "metadata":
-			return in.Decode(&page)
+			metadata, err := in.ReadValue()
+			if err != nil {
+				return err
+			}
+			return json.Unmarshal(metadata, &page)
 		case "items":
 			hasItems = true
 			if open, err := openItems(in); !open {
@@ -32,7 +37,7 @@ func ReadPage(body io.Reader, visit func(Object) error) (page Page, err error) {
 			}
 			return eachValue(in, func(item []byte) error { return visit(Parse(item)) })
 		}
-		return in.Decode(new(json.RawMessage))
+		return in.SkipValue()
 	})
 	if err == nil && !hasItems && page.ResourceVersion == "" {
 		err = ErrNotAList

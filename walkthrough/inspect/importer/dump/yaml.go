@@ -3,7 +3,6 @@ package dump
 import (
 	"bufio"
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -280,10 +279,10 @@ func (s *yamlSplitter) endDocument() error {
 	if err != nil || text == nil || string(text) == "null" {
 		return err
 	}
-	in := json.NewDecoder(bytes.NewReader(text))
-	first, err := in.Token()
+	in := newDecoder(bytes.NewReader(text))
+	first, err := in.ReadToken()
 	if err != nil {
 		return err
 	}
-	return d.decode(in, first)
+	return d.decode(in, first.Kind())
 }
