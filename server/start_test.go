@@ -218,7 +218,7 @@ func TestFlagUsagesListsEveryFlagOnce(t *testing.T) {
 	f.Bool("ungrouped", false, "")
 	usages := FlagUsages(f)
 	f.VisitAll(func(flag *pflag.Flag) {
-		if n := strings.Count(usages, "\n      --"+flag.Name+" "); n != 1 {
+		if n := strings.Count(strings.ReplaceAll(usages, "[=", " "), "\n      --"+flag.Name+" "); n != 1 {
 			t.Errorf("--%s is listed %d times", flag.Name, n)
 		}
 	})
