@@ -20,6 +20,9 @@ linters:
       # Test helpers close bodies and rows in t.Cleanup or for their callers, which these linters cannot follow.
       - path: _test\.go$
         linters: [bodyclose, rowserrcheck, sqlclosecheck]
+      # A receive that only waits, on a channel of errors.
+      - source: ^\s*(case )?<-\w+:?$
+        linters: [errcheck]
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0
