@@ -2,7 +2,6 @@ package exercise
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"io"
 	"io/fs"
@@ -119,9 +118,7 @@ func (e labExercise) Handout([]byte) ([]byte, error) {
 }
 
 // Edition has no identity, because a lab's cluster is kept through any edit.
-func (e labExercise) Edition() Edition {
-	return Edition{Text: fmt.Sprintf("%x", sha256.Sum256(e.packed))}
-}
+func (e labExercise) Edition() Edition { return Edition{Text: e.lab.Digest()} }
 
 func (e labExercise) Traits() Traits {
 	checked := (e.lab.Check || hasFile(e.lab, "check.sql")) && !e.lab.HasHiddenCriteria()

@@ -1,7 +1,6 @@
 package hub
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -58,7 +57,7 @@ func (h *hub) assign(request assignRequest) (warning string, err error) {
 
 // checkQueries accepts the stored files as they are, so that a class with a broken query still starts.
 func (h *hub) checkQueries(a, old *assignment) error {
-	if a.Source == nil || old != nil && bytes.Equal(a.Source, old.Source) {
+	if a.Source == nil || old != nil && a.checksum == old.checksum {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(h.ctx, gradingTimeout)
@@ -82,7 +81,7 @@ func (request assignRequest) store(e classdb.Edit, old *assignment) error {
 	if err := e.Put(&a.Assignment, request.reopen); err != nil {
 		return err
 	}
-	if old != nil && !bytes.Equal(a.Source, old.Source) {
+	if old != nil && a.checksum != old.checksum {
 		if err := e.BeginCorrection(a.ID, uploaded); err != nil {
 			return err
 		}

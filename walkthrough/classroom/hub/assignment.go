@@ -2,7 +2,6 @@ package hub
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -35,7 +34,7 @@ type assignment struct {
 
 	exercise    exercise.Exercise
 	files       fileSums // of Source
-	checksum    string   // of files
+	checksum    string   // of files; unlike Source, it does not depend on how they were compressed
 	labVersion  string   // changes with the files; empty unless it is a lab
 	earlierText string   // see edition.go
 }
@@ -143,19 +142,26 @@ func (a *assignment) prepare(ctx context.Context) error {
 	if a.grader, err = e.Grader(); err != nil {
 		return err
 	}
+	if a.Source != nil {
+		if err := a.unpack(ctx); err != nil {
+			return err
+		}
+	}
 	if e.Traits().ManualSubmit {
-		a.labVersion = fmt.Sprintf("%s %.16x", e.Edition().Text, sha256.Sum256(a.Source))
+		a.labVersion = e.Edition().Text + " " + a.checksum
 	}
-	if a.Source == nil {
-		return nil
-	}
+	return nil
+}
+
+// unpack derives what depends on the teacher's files.
+func (a *assignment) unpack(ctx context.Context) error {
 	folder, err := archive.Read(ctx, a.Name+".zip", a.Source, exercise.Markers()...)
 	if err != nil {
 		return err
 	}
 	a.files = sumsOf(folder.Files)
 	a.checksum = a.files.checksum()
-	a.handout, err = e.Handout(a.Source)
+	a.handout, err = a.exercise.Handout(a.Source)
 	return err
 }
 

@@ -1,7 +1,6 @@
 package hub
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,7 +11,7 @@ import (
 // checkExam tries an unpublished exam in a container, unless the published one is the same.
 func (h *hub) checkExam(a *assignment) error {
 	old := h.replacedBy(a)
-	if !a.Exam || old != nil && old.Exam && bytes.Equal(old.Source, a.Source) {
+	if !a.Exam || old != nil && old.Exam && a.checksum == old.checksum {
 		return nil
 	}
 	if a.Source == nil || !a.exercise.Traits().SecretAnswers {

@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -89,13 +88,13 @@ func TestCriteriaAreHandedOutOnlyWithACheck(t *testing.T) {
 	}
 }
 
-// f26ae011 printed this digest, and wrote a file with this checksum.
-func TestLabWithAQueryKeepsItsZipFile(t *testing.T) {
+// f26ae011 printed this digest. The zip file's bytes are not compared, because they depend on the release of Go.
+func TestLabWithAQueryKeepsItsDigest(t *testing.T) {
 	l := mustOpen(t, queryLab)
-	packed, err := l.Packed()
-	must(t, err)
-	if got := fmt.Sprintf("%s %.8x", l.Digest(), sha256.Sum256(packed)); got != "bed94a3c8a86 57962557edbc0b41" {
-		t.Errorf("got %s", got)
+	for _, got := range []string{l.Digest(), handedOut(t, l).Digest()} {
+		if got != "bed94a3c8a86" {
+			t.Errorf("got %s", got)
+		}
 	}
 }
 

@@ -129,7 +129,7 @@ func digestOf(parts ...any) string {
 	return fmt.Sprintf("%.6x", sha256.Sum256(fmt.Appendf(nil, "%q", parts))) // fmt sorts the keys of a map
 }
 
-// packDate is fixed, because the hub recognizes a lab's edition by the checksum of its zip file.
+// packDate is fixed, so that packing a lab again gives the same file.
 var packDate = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func (l *Lab) zip() (_ []byte, err error) {
