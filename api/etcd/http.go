@@ -80,7 +80,7 @@ func (s *Server) gateway(ctx context.Context) (http.Handler, error) {
 	mux := gateway.NewServeMux(gateway.WithMarshalerOption(gateway.MIMEWildcard, &gateway.HTTPBodyMarshaler{Marshaler: &gateway.JSONPb{
 		MarshalOptions:   protojson.MarshalOptions{UseProtoNames: true},
 		UnmarshalOptions: protojson.UnmarshalOptions{DiscardUnknown: true},
-	}}))
+	}}), gateway.WithLegacyHeaderMatching()) // as in etcd, Grpc-Metadata-Hasleader becomes metadata
 	conn, err := grpc.NewClient("passthrough:///etcd", grpc.WithContextDialer(s.mux.grpc.dial), grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(1<<31-1)))
 	if err != nil {

@@ -7,9 +7,12 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
+	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -152,6 +155,16 @@ func TestMemberWithoutMajority(t *testing.T) {
 	}
 	if _, err := client.Put(required, "a", "1"); !errors.Is(err, rpctypes.ErrNoLeader) {
 		t.Errorf("put: %v, want no leader", err)
+	}
+	url := "http://" + strings.TrimPrefix(client.Endpoints()[0], "http://") + "/v3/kv/put"
+	put, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader(`{"key":"YQ=="}`))
+	must(t, err)
+	put.Header.Set("Grpc-Metadata-Hasleader", "true")
+	response, err := http.DefaultClient.Do(put)
+	must(t, err)
+	defer response.Body.Close()
+	if body, _ := io.ReadAll(response.Body); !strings.Contains(string(body), "no leader") {
+		t.Errorf("put as JSON: %s, want no leader", body)
 	}
 	must(t, client.RequestProgress(ctx))
 	if progress := <-lenient; !progress.IsProgressNotify() {
