@@ -66,12 +66,13 @@ func TestAFullDisk(t *testing.T) {
 	filler := filepath.Join(k.dir, "filler")
 	for round := range 3 {
 		fill(t, filler)
-		var err error
-		for n := 0; err == nil; n++ {
-			err = k.write(fmt.Sprintf("full-%d-%d", round, n), 10_000)
+		for _, size := range []int{10_000, 1} { // the WAL may still have room for a smaller write
+			var err error
+			for n := 0; err == nil; n++ {
+				err = k.write(fmt.Sprintf("full-%d-%d-%d", round, size, n), size)
+			}
+			k.wantUnavailable(err, noSpace)
 		}
-		k.wantUnavailable(err, noSpace)
-		k.wantUnavailable(k.write("small", 1), noSpace)
 		k.verify()
 		if code := k.ready(); code != http.StatusOK {
 			t.Errorf("/readyz answers %d on a full disk: reads still work", code)
