@@ -150,6 +150,8 @@ func (c *container) create(config kubelet.ContainerConfig) {
 		MemoryLimit: config.Container.Resources.Limits.Memory().Value(),
 		SharePIDs:   c.pod.pidNamespace(config.Target), Network: c.pod.host, OnSkip: c.skipped, OnGuess: c.guessed,
 	})
+	c.keeper = memoryKeeper{container: c}
+	c.processes.Keeper = &c.keeper
 	c.watchMissingFiles()
 	if r.config.AssumeDownload != nil && !isMain(c.pod.spec, c.Name) {
 		c.processes.AssumeDownload = c.assumeDownload

@@ -49,6 +49,7 @@ type container struct {
 	assumed   string    // what fallBack gave up on
 	missing   []string  // see watchMissingFiles
 	usage     usageHistory
+	keeper    memoryKeeper
 
 	namedPorts []uint16 // only for a described image; see namedPorts
 	usedVolume bool     // see watchUse

@@ -22,9 +22,12 @@ const (
 
 // isInterrupted reports whether a restored container was running a script in the simulator.
 func (c *container) isInterrupted(config kubelet.ContainerConfig) bool {
-	r := c.pod.runtime
+	return c.isInterruptible() && runsScript(config) && !isTrivial(config)
+}
+
+func (c *container) isInterruptible() bool {
 	ranHere := strings.HasPrefix(c.ID, Name+"://") && addons.Of(c.Image) == ""
-	return !r.config.RepeatScripts && ranHere && c.NotSimulated == "" && runsScript(config) && !isTrivial(config)
+	return !c.pod.runtime.config.RepeatScripts && ranHere && c.NotSimulated == ""
 }
 
 // runsScript reports whether a command passes arguments to a shell, or is a file in a volume. Any other is a modelled
@@ -44,12 +47,13 @@ func runsScript(config kubelet.ContainerConfig) bool {
 	return slices.ContainsFunc(words[:len(words)-1], namesShell) || slices.ContainsFunc(config.Mounts, holdsProgram)
 }
 
-func (c *container) interrupt(now time.Time) {
+// interrupt ends the container. what is "script" or "server".
+func (c *container) interrupt(now time.Time, what string) {
 	if e := c.planned; e != nil && !e.at.After(now) {
 		c.exit(e.at, e.code, e.reason)
 		return
 	}
-	c.Message = "The simulator restarted, and cannot continue a script"
-	c.restartEvent("so the script of container " + c.Name + " was interrupted")
+	c.Message = "The simulator restarted, and cannot continue a " + what
+	c.restartEvent("so the " + what + " of container " + c.Name + " was interrupted")
 	c.exit(now, interruptedCode, interruptedReason)
 }

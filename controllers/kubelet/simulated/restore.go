@@ -127,7 +127,7 @@ func (r *Runtime) Resume(ctx context.Context, configs []kubelet.ContainerConfig)
 				case c.Name != config.Container.Name || !c.pod.ready:
 				case c.isInterrupted(*config):
 					c.reportLostEmptyDirs(*config)
-					c.interrupt(now)
+					c.interrupt(now, "script")
 				default:
 					ago := now.Sub(c.resume(*config, now))
 					starts[ago] = append(starts[ago], resumed{c, config})
@@ -140,8 +140,12 @@ func (r *Runtime) Resume(ctx context.Context, configs []kubelet.ContainerConfig)
 	})
 	r.kernel.Do(func() {
 		for _, id := range slices.Sorted(maps.Keys(r.containers)) {
-			if c := r.containers[id]; c.running() && c.processes == nil && c.pod.ready {
+			switch c := r.containers[id]; {
+			case !c.running():
+			case c.processes == nil && c.pod.ready:
 				c.suspend()
+			case c.keeper.isLost && c.isInterruptible():
+				c.interrupt(r.kernel.Now(), "server")
 			}
 		}
 		r.storePauses()

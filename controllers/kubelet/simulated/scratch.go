@@ -27,6 +27,7 @@ const scratchDelay = 30 * time.Second
 type scratchChanges struct {
 	Files   []podstore.File `json:"files"`
 	Removed []string        `json:"removed"`
+	Memory  []byte          `json:"memory,omitempty"` // instead of the others; see memoryKeeper
 }
 
 // scratchVolume is a writable layer or an emptyDir.
@@ -104,11 +105,12 @@ func (r *Runtime) saveScratch(onlyIfDue bool) error {
 func (r *Runtime) collectScratch() map[string]scratchChanges {
 	all := map[string]scratchChanges{}
 	for key, stored := range r.storage.scratch {
-		if r.awaitsMount(key) {
+		if r.awaitsMount(scratchOwner(key)) {
 			all[key] = stored
 		}
 	}
 	for _, p := range r.pods {
+		p.collectMemory(all)
 		for key, v := range p.scratch {
 			// An unchanged emptyDir is stored too, which tells the next start that none of its files were lost.
 			wanted := v.changed || strings.HasPrefix(key, emptyDirPrefix)

@@ -35,7 +35,7 @@ func (r *Runtime) ResumeSuspended(id string, config kubelet.ContainerConfig) {
 		}
 		c.pod.role = role
 		if c.isInterrupted(config) {
-			c.interrupt(c.now())
+			c.interrupt(c.now(), "script")
 			return
 		}
 		if own := c.pod.scratch[c.ID]; own != nil && r.storage.scratch != nil { // run mounts its files again

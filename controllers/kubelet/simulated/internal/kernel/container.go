@@ -34,6 +34,8 @@ type ContainerConfig struct {
 	Network any
 	// MemoryLimit is the limit for Reserve in bytes, or zero for none.
 	MemoryLimit int64
+	// Keeper, if set, serves Process.KeepMemory.
+	Keeper Keeper
 
 	// OnSkip reports that a long clock jump skipped this much of the container's run.
 	OnSkip func(gap time.Duration)

@@ -70,6 +70,8 @@ func Server(p *kernel.Process) int {
 	s.savePoints = parseSavePoints(s.config["save"])
 	s.lastSave = p.Monotonic()
 	p.OnExit(s.cancelSave)
+	s.resume(p.KeepMemory("redis:"+s.config["port"], s.snapshot))
+	s.scheduleSave()
 	s.log("* Ready to accept connections tcp")
 	stop := func() {
 		if s.changes > 0 && s.config["save"] != "" {
@@ -176,6 +178,7 @@ func (s *server) serve(conn *network.Conn) {
 		} else if _, exited := s.Result(); exited || len(args) == 0 {
 			continue
 		}
+		changes := s.changes
 		var reply any = failure("NOAUTH Authentication required.")
 		switch name := strings.ToLower(args[0]); {
 		case name == "post" || name == "host:": // an HTTP client, which Redis disconnects
@@ -188,6 +191,9 @@ func (s *server) serve(conn *network.Conn) {
 			authenticated = authenticated || reply == ok
 		case authenticated:
 			reply = s.execute(name, args[1:])
+		}
+		if s.changes != changes {
+			s.MemoryChanged()
 		}
 		if s.changes > 0 && s.config["appendonly"] == "yes" {
 			s.save()
@@ -211,13 +217,16 @@ func (s *server) authenticate(args []string) any {
 // The dump file is not in Redis's format: it holds each key and its value as an array.
 func (s *server) dumpFile() string { return path.Join(s.config["dir"], s.config["dbfilename"]) }
 
-func (s *server) save() any {
-	s.lastSave = s.Monotonic()
-	var data []byte
+func (s *server) dump() (data []byte) {
 	for _, key := range slices.Sorted(maps.Keys(s.keys)) {
 		data = append(data, encode([]string{key, s.keys[key]})...)
 	}
-	if err := s.FS().WriteFile(s.dumpFile(), data, 0o644); err != nil {
+	return data
+}
+
+func (s *server) save() any {
+	s.lastSave = s.Monotonic()
+	if err := s.FS().WriteFile(s.dumpFile(), s.dump(), 0o644); err != nil {
 		s.log("# Failed opening %s for saving: %v", s.dumpFile(), err)
 		return failure("ERR " + err.Error())
 	}
