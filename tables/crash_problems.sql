@@ -34,13 +34,15 @@ SELECT * FROM problem_columns
 -- culprits: configmaps, secrets, limitranges
 
 UNION ALL
--- The rows say how a container ended. Only its log says why, so these causes are never certain.
+-- The rows say how a container ended. Only its log says why, so most of these causes are not certain.
 SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, state AS symptom,
   title || CASE
     WHEN exit_reason = 'OOMKilled' THEN ' ran out of memory and was killed. ' || coalesce(
       'Its limit of ' || (spec ->> '$.resources.limits.memory') || ' is likely too low.',
       'Its pod''s limit of ' || (c.json ->> '$.spec.resources.limits.memory') || ' is likely too low.',
       'It has no limit, so its node is likely short of memory.')
+    WHEN ended.value = 'interrupted' THEN ' was interrupted by ' || iif(exit_message GLOB 'The simulator restarted*',
+      'a restart of the kuberow server, a fork or a change of leader.', 'a restart of its node or container runtime.')
     WHEN exit_reason IN ('StartError', 'ContainerCannotRun') THEN ' cannot start its command. ' || CASE
         WHEN exit_message LIKE '%permission denied%' THEN 'The file is likely not executable.'
         WHEN exit_message LIKE '%exec: %' THEN 'The command is likely misspelled, or not in the image.'
@@ -67,7 +69,7 @@ SELECT iif(exit_reason = 'OOMKilled', 'out-of-memory', 'crash') AS rule, c.key, 
     WHEN exit_code IN (137, 143) THEN printf(' exits with code %d, which likely means that it was killed.', exit_code)
     ELSE printf(' exits with code %d. Its log likely says why.', exit_code)
   END AS cause,
-  json_set('{"inputs":1}', '$.resources', 'memory',
+  json_set(iif(ended.value = 'interrupted', '{}', '{"inputs":1}'), '$.resources', 'memory',
     '$.blames', CASE
       WHEN ended.value = 'memory' THEN iif(spec -> '$.resources.limits.memory' IS NULL, NULL, 'memory')
       WHEN ended.value = 'start' THEN iif(exit_message LIKE '%permission denied%' OR exit_message LIKE '%shared%mount%',
@@ -89,6 +91,7 @@ FROM container_crashes AS c, json_each(json_array((
   json_each(json_array(CASE
     WHEN exit_reason = 'OOMKilled' THEN 'memory'
     WHEN exit_reason IN ('StartError', 'ContainerCannotRun') THEN 'start'
+    WHEN exit_reason = 'Unknown' AND exit_code = 255 THEN 'interrupted'
     ELSE iif(kill.value IS NULL, 'exit', 'killed')
   END)) AS ended,
   json_each(json_array(CASE

@@ -53,7 +53,7 @@ func (c *container) interrupt(now time.Time, what string) {
 		c.exit(e.at, e.code, e.reason)
 		return
 	}
-	c.Message = "The simulator restarted, and cannot continue a " + what
+	c.Message = "The simulator restarted with the kuberow server, and cannot continue a " + what
 	c.restartEvent("so the " + what + " of container " + c.Name + " was interrupted")
 	c.exit(now, interruptedCode, interruptedReason)
 }

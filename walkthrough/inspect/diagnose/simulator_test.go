@@ -1,0 +1,30 @@
+package diagnose
+
+import (
+	"strings"
+	"testing"
+
+	"kuberow/internal/base/screen"
+)
+
+func TestInterruptedContainerBlamesNoWrite(t *testing.T) {
+	const job = `{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {backoffLimit: 0},
+  status: {conditions: [{type: Failed, status: "True", reason: BackoffLimitExceeded}]}}
+---
+{apiVersion: v1, kind: Pod,
+  metadata: {name: p, ownerReferences: [{apiVersion: batch/v1, kind: Job, name: j, uid: Job/j, controller: true}]},
+  spec: {nodeName: n1, restartPolicy: Never, containers: [{name: c}]},
+  status: {phase: Failed, containerStatuses: [{name: c, restartCount: 0,
+    state: {terminated: {exitCode: 255, reason: Unknown, message: "MESSAGE"}}}]}}`
+	for message, want := range map[string]string{
+		"The simulator restarted, and cannot continue a script": "a restart of the kuberow server",
+		"": "a restart of its node",
+	} {
+		s := openStore(t)
+		s.load(toJSON(t, strings.Replace(job, "MESSAGE", message, 1)))
+		got := s.run(Options{}).Text(screen.Screen{})
+		if !strings.Contains(got, want) || strings.Contains(got, "alice") || strings.Contains(got, "kubectl logs") {
+			t.Errorf("want only %q as the cause in:\n%s", want, got)
+		}
+	}
+}
