@@ -92,7 +92,12 @@ WHERE sample.value IS NOT NULL AND iif(typeof(target_port) = 'text',
     WHERE key = sample.value
       AND (port IS NULL OR port = target_port OR settings GLOB printf('*[^0-9]%d[^0-9]*', target_port)))
     AND NOT EXISTS (SELECT * FROM all_objects
-      WHERE key = sample.value AND json GLOB printf('*"port":%d[,}]*', target_port)))
+      WHERE key = sample.value AND json GLOB printf('*"port":%d[,}]*', target_port))
+    -- The simulator reports a pod whose spec does not predict its ports. The Event may have expired.
+    AND NOT EXISTS (SELECT * FROM live AS pod CROSS JOIN kv
+        ON kv.key BETWEEN '/registry/events/' || substr(pod.key, 16) || '.'
+          AND '/registry/events/' || substr(pod.key, 16) || '/'
+      WHERE pod.key = sample.value AND instr(kv.value, '"reason":"UnexpectedPort"') AND instr(kv.value, pod.uid)))
   -- After its first port, a Service often lists some that only certain configurations use.
   AND (p.field = 'spec.ports[0]' OR s.key || ':' || p.port IN (
     SELECT service_key || ':' || port FROM route_backends));

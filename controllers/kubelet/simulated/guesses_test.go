@@ -116,7 +116,7 @@ func TestOnlyGuessesAreReported(t *testing.T) {
 			}
 			isStated := func(kind imagemodel.GuessKind) bool { return kind == imagemodel.StatedClosedPort }
 			guesses := slices.DeleteFunc(kinds, isStated)
-			if events := p.Report(t.Context()).Events; len(events) != min(1, len(guesses)) {
+			if events := slices.DeleteFunc(p.Report(t.Context()).Events, isPortReport); len(events) != min(1, len(guesses)) {
 				t.Errorf("got the events %+v", events)
 			}
 		})

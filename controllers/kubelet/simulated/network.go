@@ -81,6 +81,7 @@ func (p *pod) connect() {
 		p.serverChanges++
 		p.disturb()
 		p.reportLoopback()
+		p.reportUnexpectedPort()
 	}
 }
 

@@ -2,6 +2,7 @@ package simulated
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -116,7 +117,7 @@ func runNginx(t *testing.T, image string, mount kubelet.Mount, command []string)
 		Env: []kubelet.EnvVar{{Name: "PORT", Value: "8081"}},
 	})
 	must(t, err)
-	if events := r.Report(t.Context()).Events; len(events) > 0 {
+	if events := slices.DeleteFunc(r.Report(t.Context()).Events, isPortReport); len(events) > 0 {
 		return "event: " + events[0].Message
 	}
 	sandbox, _, err := r.Sandbox(t.Context(), pod.UID)

@@ -31,7 +31,8 @@ type pod struct {
 	volumes map[string]*vfs.Volume // those that end with the pod, by name
 	scratch map[string]*scratchVolume
 
-	loopbackPorts []uint16 // see reportLoopback
+	loopbackPorts     []uint16 // see reportLoopback
+	hasUnexpectedPort bool     // see reportUnexpectedPort
 
 	role          podRole
 	skippedInit   bool // an init container of a test pod did not run

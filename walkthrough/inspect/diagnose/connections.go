@@ -104,6 +104,7 @@ func (r *reader) network(ctx context.Context, connections []connection) (*trace.
 		r.networkError = err
 		return nil, ctx.Err()
 	}
+	network.GuessPorts() // the findings say "likely"
 	err = r.query(ctx, &domains, rememberedFlag, "cluster-domain")
 	if len(domains) > 0 {
 		network.SetDomain(domains[0])

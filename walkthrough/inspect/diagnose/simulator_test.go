@@ -7,6 +7,11 @@ import (
 	"kuberow/internal/base/screen"
 )
 
+const simulatedPod = `{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app: p}},
+  spec: {containers: [{name: c, image: nginx}]},
+  status: {phase: Running, conditions: [{type: Ready, status: "True"}],
+    containerStatuses: [{name: c, ready: true, imageID: "simulated://nginx", ` + running + `}]}}`
+
 func TestInterruptedContainerBlamesNoWrite(t *testing.T) {
 	const job = `{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {backoffLimit: 0},
   status: {conditions: [{type: Failed, status: "True", reason: BackoffLimitExceeded}]}}
@@ -26,5 +31,16 @@ func TestInterruptedContainerBlamesNoWrite(t *testing.T) {
 		if !strings.Contains(got, want) || strings.Contains(got, "alice") || strings.Contains(got, "kubectl logs") {
 			t.Errorf("want only %q as the cause in:\n%s", want, got)
 		}
+	}
+}
+
+func TestUnexpectedPortWithdrawsTheGuess(t *testing.T) {
+	objects := []string{simulatedPod, document("v1", "Service", "s",
+		"spec: {selector: {app: p}, ports: [{port: 80, targetPort: 8080}]}")}
+	if causesFor(t, objects) == "" {
+		t.Error("without the Event, the finding is missing")
+	}
+	if got := causesFor(t, append(objects, event("Pod/p", "UnexpectedPort", "Port 8080/TCP is open", ""))); got != "" {
+		t.Error(got)
 	}
 }

@@ -31,9 +31,9 @@ func (s *Snapshot) loadPortReports(ctx context.Context, tx *sqlx.Tx, namespaces 
 			SELECT printf('%s', value ->> '$.involvedObject.uid') AS uid, printf('%s', value ->> 'reason') AS reason,
 				printf('%s', value ->> 'message') AS message
 			FROM kv WHERE key >= ?1 AND key < ?1 || '~' AND +mod_revision <= ?2
-				AND iif(instr(value, ?3) AND json_valid(value), value ->> 'reason' IN (?3, ?4), 0)
+				AND iif((instr(value, ?3) OR instr(value, ?5)) AND json_valid(value), value ->> 'reason' IN (?3, ?4, ?5), 0)
 			ORDER BY +mod_revision DESC`, strings.Replace(pods, "/pods/", "/events/", 1), s.revision,
-			imagemodel.LoopbackOnly, imagemodel.NotLoopbackOnly)
+			imagemodel.LoopbackOnly, imagemodel.NotLoopbackOnly, imagemodel.UnexpectedPort)
 		if err != nil {
 			return err
 		}
@@ -45,7 +45,15 @@ func (s *Snapshot) loadPortReports(ctx context.Context, tx *sqlx.Tx, namespaces 
 // isLoopbackOnly reports whether a pod is known to listen on a TCP port only at a loopback address.
 func (s *Snapshot) isLoopbackOnly(pod *corev1.Pod, port uint16) bool {
 	i := slices.IndexFunc(s.portReports, func(r portReport) bool {
-		return r.UID == pod.UID && strings.Contains(r.Message, imagemodel.PortPhrase(port))
+		isAboutLoopback := r.Reason != imagemodel.UnexpectedPort
+		return r.UID == pod.UID && isAboutLoopback && strings.Contains(r.Message, imagemodel.PortPhrase(port))
 	})
 	return i >= 0 && s.portReports[i].Reason == imagemodel.LoopbackOnly
+}
+
+// hasUnexpectedPort reports whether the simulator has seen a pod contradict its spec.
+func (s *Snapshot) hasUnexpectedPort(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(s.portReports, func(r portReport) bool {
+		return r.UID == pod.UID && r.Reason == imagemodel.UnexpectedPort
+	})
 }

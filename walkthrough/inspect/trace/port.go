@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -60,6 +59,9 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 		t.add(stepPort, Failed, objects, "%s listens on %s only at a loopback address", name, port)
 		t.result.Fault = LoopbackFault
 		t.blame("the server listens only on 127.0.0.1, which other pods cannot reach; it must listen on 0.0.0.0")
+	case t.hasUnexpectedPort(pod):
+		t.add(stepPort, Unknown, objects, "%s has opened a port that its spec does not suggest, so it may listen on %s",
+			name, port)
 	case slices.Contains(defaults, port):
 		t.add(stepPort, Passed, objects, "the image of %s listens on %s", name, port)
 	case onlyDeclared && addons.Simulated(pod):
@@ -76,11 +78,17 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 	case slices.ContainsFunc(servers(pod), hasUnknownPorts):
 		t.add(stepPort, Unknown, objects, "%s has %s, not %s, but one of its containers declares no ports",
 			name, list(known), port)
+	case !addons.Simulated(pod) && !t.guessesPorts: // only the simulator would have reported another port
+		t.add(stepPort, Unknown, objects, "%s likely listens on %s, not %s", name, list(known), port)
 	default:
 		t.add(stepPort, Failed, append(t.cite(serviceKind, t.via), objects...), "%s declares no port %s", name, port)
 		t.blamePort(port, known)
 	}
 }
+
+// GuessPorts makes a trace fail at a port that the spec of a real pod does not suggest.
+// The caller must present that as a guess.
+func (s *Snapshot) GuessPorts() { s.guessesPorts = true }
 
 func (t *tracer) blamePort(port string, known []string) {
 	if t.via.Name != "" {
@@ -112,23 +120,11 @@ func servers(pod *corev1.Pod) []corev1.Container {
 // declares no port by default, so without these the most common wrong targetPort would go unnoticed.
 func defaultPorts(pod *corev1.Pod, containers ...corev1.Container) (ports []string) {
 	for _, c := range containers {
-		if server, known := imagemodel.Find(c.Image, addons.Simulated(pod)); known && !isConfigured(c, server) {
-			for _, port := range server.Ports {
-				ports = append(ports, portName(int32(port), corev1.ProtocolTCP))
-			}
+		for _, port := range imagemodel.DefaultPorts(c, addons.Simulated(pod)) {
+			ports = append(ports, portName(int32(port), corev1.ProtocolTCP))
 		}
 	}
 	return ports
-}
-
-// isConfigured reports whether a container may have moved its server to another port.
-func isConfigured(c corev1.Container, server imagemodel.Server) bool {
-	configures := func(m corev1.VolumeMount) bool {
-		return strings.Contains(m.MountPath, "/etc") || strings.Contains(m.MountPath, "conf")
-	}
-	setsPort := func(v corev1.EnvVar) bool { return v.Name == server.Variable }
-	byVariable := server.Variable != "" && (len(c.EnvFrom) > 0 || slices.ContainsFunc(c.Env, setsPort))
-	return byVariable || len(c.Command)+len(c.Args) > 0 || slices.ContainsFunc(c.VolumeMounts, configures)
 }
 
 // mentions reports whether a container's command, environment or probes contain a port number.

@@ -65,6 +65,7 @@ type Snapshot struct {
 
 	separateNodes netip.Prefix
 	portReports   []portReport
+	guessesPorts  bool
 }
 
 type row struct {

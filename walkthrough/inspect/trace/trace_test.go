@@ -19,13 +19,20 @@ func TestTargetPortFailsOnlyWithEvidence(t *testing.T) {
 		"containers: [{image: nginx}], initContainers: [{image: other}]":                        Failed,
 		"containers: [{image: nginx}], initContainers: [{image: other, restartPolicy: Always}]": Unknown,
 	} {
-		_, objects := modeltest.Parse(t,
-			fmt.Sprintf("pods: [{spec: {%s}, status: {containerStatuses: [{state: {running: {}}}]}}]", spec))
-		trace := tracer{Snapshot: &Snapshot{}}
-		trace.checkPodPort(objects.Pods[0], "9090/TCP", 9090)
-		if trace.result.Steps[0].Outcome != want {
-			t.Errorf("%s: want %s, got\n%s", spec, want, trace.result)
-		}
+		checkTargetPort(t, &Snapshot{}, spec, "simulated", want)
+		checkTargetPort(t, &Snapshot{}, spec, "docker", Unknown)
+		checkTargetPort(t, &Snapshot{portReports: []portReport{{Reason: "UnexpectedPort"}}}, spec, "simulated", Unknown)
+	}
+}
+
+func checkTargetPort(t *testing.T, s *Snapshot, spec, runtime string, want Outcome) {
+	t.Helper()
+	_, objects := modeltest.Parse(t, fmt.Sprintf(`pods: [{spec: {%s},
+  status: {containerStatuses: [{imageID: "%s://a", containerID: "%[2]s://a", state: {running: {}}}]}}]`, spec, runtime))
+	trace := tracer{Snapshot: s}
+	trace.checkPodPort(objects.Pods[0], "9090/TCP", 9090)
+	if trace.result.Steps[0].Outcome != want {
+		t.Errorf("%s on %s: want %s, got\n%s", spec, runtime, want, trace.result)
 	}
 }
 
