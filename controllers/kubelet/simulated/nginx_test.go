@@ -78,6 +78,11 @@ func TestNginxReadsMountedConfigurations(t *testing.T) {
 			image: "nginx:alpine", mount: main("user www-data; " + ownConfig), want: `getpwnam("www-data") failed`,
 		},
 
+		"misspelled directive": {
+			mount: site("server { location ~ a {} retrun 404; }"), want: `exit: nginx: [emerg] unknown directive "retrun"`,
+		},
+
+		"similar directive": {mount: site("http2 on;"), want: `event: The nginx directive "http2"`},
 		"other directive": {
 			mount: site("server {\nrewrite ^ /a; }"),
 			want:  `event: The nginx directive "rewrite" in /etc/nginx/conf.d/site.conf:2 is not simulated`,

@@ -195,6 +195,9 @@ func (l *loader) accept(d *Directive, opens bool, b *Block, in level) (*Block, l
 		table = upstreamRules
 	}
 	r, found := table[d.Name]
+	if !found && isMisspelled(d.Name) {
+		return nil, 0, errorAt(d, "unknown directive %q", d.Name)
+	}
 	if !found {
 		return nil, 0, unsupportedAt(d, fmt.Sprintf("the nginx directive %.40q", d.Name))
 	}
