@@ -46,6 +46,9 @@ var bashBuiltins = strings.Fields(`bind builtin caller compgen complete compopt 
 	mapfile popd pushd readarray shopt suspend typeset`)
 
 func (s *shell) builtin(name string) builtin {
+	if s.lacksBuiltin(name) {
+		return nil
+	}
 	if s.bash && slices.Contains(bashBuiltins, name) {
 		return bashBuiltin(name)
 	}
@@ -326,7 +329,7 @@ func (s *shell) describe(name string) (short, long string) {
 		return "alias " + name + "=" + quote(s.aliases[name]), "an alias for " + s.aliases[name]
 	case s.functions[name] != nil:
 		return name, "a function"
-	case specialBuiltins[name] != nil:
+	case specialBuiltins[name] != nil && !s.lacksBuiltin(name):
 		return name, "a special shell builtin"
 	case s.builtin(name) != nil:
 		return name, "a shell builtin"

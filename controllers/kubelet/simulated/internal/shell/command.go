@@ -24,7 +24,7 @@ func (s *shell) simple(call *syntax.CallExpr, redirects []*syntax.Redirect, fina
 	saved := savedFiles{permanent: len(args) == 1 && args[0] == "exec"}
 	defer s.restoreFiles(&saved)
 	if !s.redirect(redirects, &saved) {
-		if len(args) > 0 && specialBuiltins[args[0]] != nil && !s.bash {
+		if len(args) > 0 && specialBuiltins[args[0]] != nil && !s.bash && !s.lacksBuiltin(args[0]) {
 			panic(stop{status: 1})
 		}
 		return 1

@@ -60,6 +60,9 @@ func (s *shell) rejectBashSyntax(node syntax.Node) {
 		if n.Excl || n.Index != nil || bashOperator {
 			s.fail("syntax error: bad substitution")
 		}
+		if s.dash && (n.Slice != nil || n.Repl != nil) { // dash fails only if it reaches the expansion
+			s.p.NotSimulated("a substring or replacement in dash")
+		}
 	}
 }
 

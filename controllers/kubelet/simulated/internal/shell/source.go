@@ -140,11 +140,18 @@ func (s *shell) parse(input *source) []*syntax.Stmt {
 	if s.line > 0 {
 		s.line = input.lines
 	}
+	text := reader.text.String()
+	if err == nil && s.dash {
+		if rewritten := rewriteForDash(file, text); rewritten != text {
+			text = rewritten
+			file, err = parser.Parse(strings.NewReader(text), "")
+		}
+	}
 	if err != nil {
 		s.syntaxError(err)
 	}
-	s.prepare(file, reader.text.String())
-	return s.share(reader.text.String(), file.Stmts)
+	s.prepare(file, text)
+	return s.share(text, file.Stmts)
 }
 
 var malformedExpression = regexp.MustCompile(`an expression|must follow a name|ternary`)

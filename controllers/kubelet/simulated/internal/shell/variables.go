@@ -166,9 +166,13 @@ func (s *shell) parameter(name string) (value string, set bool) {
 	case "0":
 		return s.name, true
 	case "RANDOM":
-		return strconv.Itoa(s.p.Container.Rand().IntN(32768)), true
+		if !s.dash {
+			return strconv.Itoa(s.p.Container.Rand().IntN(32768)), true
+		}
 	case "EPOCHSECONDS":
-		return strconv.FormatInt(s.p.Now().Unix(), 10), true
+		if !s.dash {
+			return strconv.FormatInt(s.p.Now().Unix(), 10), true
+		}
 	case "PWD":
 		return s.p.Dir, true // package expand resolves patterns against it
 	case "UID", "EUID":
