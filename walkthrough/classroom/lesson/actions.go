@@ -26,7 +26,7 @@ func (s Session) actions(a *Attempt, leave func(transition)) play.Actions {
 			if err != nil {
 				return fmt.Sprintln(err)
 			}
-			return move(transition{lesson: l, reset: r.Reset, byNumber: true})(ctx, r)
+			return move(transition{lesson: l, reset: r.Reset})(ctx, r)
 		}
 		if l := s.after(a.Lesson); l != nil {
 			return move(transition{lesson: l})(ctx, r)

@@ -46,7 +46,7 @@ func TestActionsNeedNoTerminal(t *testing.T) {
 	request(play.Request{Action: play.Check}, "Solved.", solved)
 	request(play.Request{Action: play.Task}, "There is no next lesson", solved)
 	request(play.Request{Action: play.Next, Lesson: "1", Reset: true}, "", solved)
-	if left != (transition{lesson: l, reset: true, byNumber: true}) {
+	if left != (transition{lesson: l, reset: true}) {
 		t.Errorf("got %+v", left)
 	}
 }

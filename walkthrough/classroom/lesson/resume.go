@@ -114,11 +114,11 @@ func (l *Lesson) canResume(s savedAttempt) bool {
 	return s.Step == exercise || s.Typed < len(l.steps[s.Step].commands)
 }
 
-// keeps reports whether an attempt outlives its shell. In a terminal, the student decides when to leave, and only an
-// attempt that is under way is kept. A host stops lessons at any time, so it keeps every one.
+// keeps reports whether an attempt outlives its shell.
+// The position does not show whether it holds work, because a student can create objects before the first step.
+// A host stops lessons at any time, so it also keeps a solved one.
 func (l *Lesson) keeps(ctx context.Context, s savedAttempt) bool {
-	started := s.Step+s.Typed+s.Reached > 0 || s.Step == len(l.steps)-1
-	return l.canResume(s) && (play.Hosted(ctx) || started && !s.Solved)
+	return l.canResume(s) && (play.Hosted(ctx) || !s.Solved)
 }
 
 // resume restarts the cluster of a saved attempt.

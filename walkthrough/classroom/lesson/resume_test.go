@@ -35,7 +35,7 @@ func newHostedStudent(t *testing.T, l *Lesson) *hostedStudent {
 	}
 	s := &hostedStudent{t: t, ctx: play.WithHost(t.Context(), &play.Host{Opened: func(*play.Desk) {}})}
 	var err error
-	s.Attempt, _, err = open(s.ctx, transition{lesson: l})
+	s.Attempt, err = open(s.ctx, transition{lesson: l})
 	must(t, err)
 	t.Cleanup(func() { must(t, s.leave(io.Discard)) })
 	return s
@@ -65,11 +65,11 @@ func (s *hostedStudent) interrupt() {
 		s.t.Fatalf("%s: the student's object is not among %q", note, objects)
 	}
 	must(s.t, s.close(s.ctx, transition{}))
-	after, fresh, err := open(s.ctx, transition{lesson: s.Lesson, byNumber: true})
+	after, err := open(s.ctx, transition{lesson: s.Lesson})
 	must(s.t, err)
 	s.Attempt = after
 	s.on = screen.Screen{}
-	if text, err := os.ReadFile(filepath.Join(s.Desk.Dir(), "my-notes")); fresh || string(text) != note {
+	if text, err := os.ReadFile(filepath.Join(s.Desk.Dir(), "my-notes")); string(text) != note {
 		s.t.Fatalf("the file %s has %q, %v", note, text, err)
 	}
 	kept := s.objects()
@@ -171,4 +171,20 @@ func TestPageKnowsWhenThereIsASolution(t *testing.T) {
 	if text := s.instruction("write a.yaml 'a: 1'"); strings.Contains(text, screen.Typed) {
 		t.Errorf("a click would paste a file's text into the terminal: %q", text)
 	}
+}
+
+func TestFirstStepResumesInATerminal(t *testing.T) {
+	for _, variable := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
+		t.Setenv(variable, t.TempDir())
+	}
+	l := load(t, writeLesson(t, "$ kubectl get pods\n$ kubectl get nodes", ""))
+	s := &hostedStudent{t: t, ctx: t.Context()} // without a host
+	var err error
+	s.Attempt, err = open(s.ctx, transition{lesson: l})
+	must(t, err)
+	t.Cleanup(func() { must(t, s.leave(io.Discard)) })
+	typeLine(t, s.Attempt, "kubectl create configmap mine -n kube-public")
+	s.interrupt()
+	s.advanceTo(1)
+	s.interrupt()
 }

@@ -39,7 +39,7 @@ func (s Session) Run(ctx context.Context, l *Lesson) (err error) {
 	}
 	ctx, stop := play.Attended(ctx)
 	defer stop()
-	next := transition{lesson: l, reset: s.Reset, byNumber: l != nil && l.source == ""}
+	next := transition{lesson: l, reset: s.Reset}
 	if l == nil {
 		next.lesson, err = s.current(ctx)
 	}
@@ -54,10 +54,9 @@ func (s Session) Run(ctx context.Context, l *Lesson) (err error) {
 
 // transition is what follows a lesson's shell. The zero value leaves.
 type transition struct {
-	lesson   *Lesson
-	byNumber bool // the student chose the lesson, rather than asking to continue
-	reset    bool // discard the attempt
-	back     bool // restart the exercise
+	lesson *Lesson
+	reset  bool // discard the attempt
+	back   bool // restart the exercise
 }
 
 func (s Session) current(ctx context.Context) (*Lesson, error) {
@@ -72,16 +71,16 @@ func (s Session) current(ctx context.Context) (*Lesson, error) {
 
 // take runs one lesson.
 func (s Session) take(ctx context.Context, t transition) (transition, error) {
-	a, fresh, err := open(ctx, t)
+	a, err := open(ctx, t)
 	for err == nil {
-		if t, err = s.shell(ctx, a, fresh); err != nil || !t.back {
+		if t, err = s.shell(ctx, a); err != nil || !t.back {
 			return t, errors.Join(err, a.close(ctx, t))
 		}
 		before := a
 		if a, err = before.back(ctx); err != nil {
 			return t, errors.Join(err, before.close(ctx, transition{}))
 		}
-		if fresh, err = false, before.leave(os.Stdout); err != nil {
+		if err = before.leave(os.Stdout); err != nil {
 			return t, errors.Join(err, a.leave(os.Stdout))
 		}
 	}
@@ -89,7 +88,7 @@ func (s Session) take(ctx context.Context, t transition) (transition, error) {
 }
 
 // open resumes the saved attempt at a lesson, or starts a fresh one.
-func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error) {
+func open(ctx context.Context, t transition) (*Attempt, error) {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt) // no shell takes Ctrl-C yet
 	defer stop()
 	home, err := play.AttemptsHome(attemptsName)
@@ -101,25 +100,21 @@ func open(ctx context.Context, t transition) (a *Attempt, fresh bool, err error)
 		if saved.Lesson != l.id() {
 			continue
 		}
-		// During the first experiment, the introduction is worth more than the few commands that were typed.
-		wantsIntroduction := t.byNumber && saved.Step+saved.Reached == 0 && !play.Hosted(ctx)
-		if !t.reset && !wantsIntroduction && l.keeps(ctx, saved) {
+		if !t.reset && l.keeps(ctx, saved) {
 			fmt.Println("Resuming where you left off. To start over, run: kuberow lesson reset")
-			a, err = l.resume(ctx, saved, on)
-			return a, false, err
+			return l.resume(ctx, saved, on)
 		}
 		if err := datadir.ReportRescued(ctx, filepath.Join(saved.dir, clusterDir), io.Discard); err != nil && !t.reset {
-			return nil, false, fmt.Errorf("%w, or pass --reset", err)
+			return nil, fmt.Errorf("%w, or pass --reset", err)
 		}
 		if l.changedSince(saved) {
 			fmt.Println("This lesson has changed since you left it, so it starts over.")
 		}
 		if err := discard(saved.dir, saved.Files, os.Stdout); err != nil {
-			return nil, false, err
+			return nil, err
 		}
 	}
-	a, err = l.start(ctx, home, rand.Text(), on)
-	return a, true, err
+	return l.start(ctx, home, rand.Text(), on)
 }
 
 // close stops the cluster, and keeps the attempt if it can be resumed.
@@ -140,9 +135,9 @@ func (a *Attempt) close(ctx context.Context, next transition) error {
 	return nil
 }
 
-// greet prints the introduction of a fresh attempt and asks for a guess. Otherwise it repeats the task.
-func (a *Attempt) greet(ctx context.Context, actions play.Actions, fresh bool) error {
-	if !fresh || play.Hosted(ctx) { // a host asks for the guess itself
+// greet prints the introduction and asks for a guess, unless the student is past that. Then it repeats the task.
+func (a *Attempt) greet(ctx context.Context, actions play.Actions) error {
+	if !a.awaitsGuess() || play.Hosted(ctx) { // a host asks for the guess itself
 		play.Print(ctx, pager.Break(a.heading()+a.task(), a.on, 2)) // below the notice about resuming or files
 		return nil
 	}
@@ -152,6 +147,11 @@ func (a *Attempt) greet(ctx context.Context, actions play.Actions, fresh bool) e
 		play.Print(ctx, actions[play.Guess](ctx, play.Request{Guess: guess, Screen: a.on}).Text)
 	}
 	return err
+}
+
+// awaitsGuess reports whether the student has neither guessed nor completed a command.
+func (a *Attempt) awaitsGuess() bool {
+	return a.guess == "" && a.step+a.typed+a.reached == 0 && a.begun == nil
 }
 
 // ask reads the answer to a question, unless the student leaves.

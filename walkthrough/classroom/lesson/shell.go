@@ -11,7 +11,7 @@ import (
 )
 
 // shell runs the student's shell until it exits, or until a kuberow lesson command in it requests a transition.
-func (s Session) shell(ctx context.Context, a *Attempt, fresh bool) (transition, error) {
+func (s Session) shell(ctx context.Context, a *Attempt) (transition, error) {
 	shell, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	if s.Page {
@@ -24,7 +24,7 @@ func (s Session) shell(ctx context.Context, a *Attempt, fresh bool) (transition,
 	}
 	var next transition
 	actions := s.actions(a, func(t transition) { next = t; hangUp() })
-	if err := a.greet(ctx, actions, fresh); err != nil {
+	if err := a.greet(ctx, actions); err != nil {
 		return transition{}, err
 	}
 	a.whenSolved = func() string { return a.keepSolved(ctx) + s.recordSolved(a.Lesson) }
