@@ -99,7 +99,7 @@ func TestReportAndForkKeepWhatIsUnknown(t *testing.T) {
 
 func TestFilteredFiles(t *testing.T) {
 	const pie = `{"apiVersion":"food.example/v1","kind":"Pie","metadata":{"namespace":"a","name":"p"}}`
-	files := saved(t, listOf("", pie, bare("Node", "", "n"), bare("ConfigMap", "a", "c"),
+	files := saved(t, listOf("", pie, bare("Node", "", "n"), bare("ConfigMap", "a", "kube-root-ca.crt"),
 		bare("Pod", "a", "p"), bare("Pod", "b", "p")))
 	filter := Filter{Namespaces: []string{"a", "typo"}, Exclude: []string{"cm", "pies.food.example"}}
 	imported, log := runImport(t, Options{Files: files, Filter: filter})

@@ -3,13 +3,14 @@ package importer
 import (
 	"errors"
 	"maps"
+	"slices"
 
 	"kuberow/internal/model/importgaps"
 	"kuberow/walkthrough/inspect/importer/dump"
 )
 
 // evidence decides what one file proves. A file does not record the command that wrote it, so a list is assumed to
-// be that of whole namespaces, unless it shows signs of kubectl get -l (selector.go).
+// be that of whole namespaces, unless it shows signs of a selector (selector.go).
 type evidence struct {
 	*Copy
 	path    string
@@ -85,6 +86,10 @@ func (e *evidence) finish() {
 		e.ledger.listed[s] = wasRead
 	}
 	if e.problem == "" {
+		scopes := slices.Collect(maps.Keys(e.lists))
+		if slices.ContainsFunc(scopes, func(s scope) bool { return s.kind == claimKind }) {
+			e.ledger.claimFiles = append(e.ledger.claimFiles, listFile{e.path, scopes})
+		}
 		return
 	}
 	for _, scopes := range []map[scope]bool{e.items, e.lists, e.singles} {

@@ -46,6 +46,8 @@ type ledger struct {
 	snapshot bool              // the input has all keys of a store
 	lostKeys []string          // of that store
 	changed  bool              // since the last call of takeChange
+
+	claimFiles []listFile // list PersistentVolumeClaims
 }
 
 func newLedger() *ledger {

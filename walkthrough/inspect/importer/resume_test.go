@@ -143,7 +143,7 @@ func TestRetentionByAgeAndHeartbeats(t *testing.T) {
 	config := func(value string) string {
 		return `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c","uid":"2"},"data":{"v":"` + value + `"}}`
 	}
-	imported, _ := runImport(t, Options{Files: saved(t, listOf("", node(0), config("1")))})
+	imported, _ := runImport(t, Options{Files: saved(t, listOf("Node", node(0))+listOf("ConfigMap", config("1")))})
 	settings := configFor(imported.options.DataDir)
 	settings.RetainRevisions = 10
 	running, err := server.Start(t.Context(), settings)

@@ -1,25 +1,57 @@
 package importer
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
 
+func web(kind, name string) string {
+	return strings.Replace(bare(kind, "a", name), `"name"`, `"labels":{"app":"web"},"name"`, 1)
+}
+
 func TestListsWithASharedLabel(t *testing.T) {
-	web := func(kind, name string) string {
-		return strings.Replace(bare(kind, "a", name), `"name"`, `"labels":{"app":"web"},"name"`, 1)
-	}
-	for _, c := range []struct{ list, known, report string }{
-		{listOf("", web("Pod", "p"), web("ConfigMap", "c")), "", "Incomplete, because it was listed with a selector"},
-		{listOf("", web("Pod", "p"), web("Service", "s")), "Pod/a,Service/a", "all objects have the label app=web"},
-		{listOf("", web("ConfigMap", "c"), bare("ConfigMap", "a", "kube-root-ca.crt")), "ConfigMap/a", ""},
-		{listOf("ConfigMap", web("ConfigMap", "c"), web("ConfigMap", "d")), "ConfigMap/a", ""},
+	for _, c := range []struct{ path, list, known string }{
+		{"dump.json", listOf("", web("Pod", "p"), web("ConfigMap", "c")), ""},
+		{"dump.json", listOf("", web("Pod", "p"), web("Service", "s")), ""},
+		{"dump.json", listOf("", web("Secret", "s")), ""},
+		{"dump.json", listOf("", web("ConfigMap", "c"), bare("ConfigMap", "a", "kube-root-ca.crt")), "ConfigMap/a"},
+		{"dump.json", listOf("ConfigMap", web("ConfigMap", "c"), web("ConfigMap", "d")), "ConfigMap/a"},
+		{"namespaces/a/core/pods.yaml", listOf("", web("Pod", "p"), web("Pod", "q")), "Pod/a"},
 	} {
-		imported, report := runImport(t, Options{Files: saved(t, c.list)})
+		imported, report := runImport(t, Options{Files: []string{tree{c.path: c.list}.dir(t)}})
 		expectRows(t, imported, knownScopes, c.known)
-		contains(t, report, c.report)
-		if c.report == "" && strings.Contains(report, "app=web") {
-			t.Errorf("the report suspects a selector:\n%s", report)
+		if strings.Contains(report, "app=web") != (c.known == "") {
+			t.Errorf("the report of %s is:\n%s", c.list, report)
 		}
+	}
+}
+
+func TestListWithoutTheObjectsOfEveryNamespace(t *testing.T) {
+	list := listOf("", bare("ConfigMap", "a", "c"), bare("ServiceAccount", "a", "default"))
+	imported, report := runImport(t, Options{Files: saved(t, list)})
+	expectRows(t, imported, knownScopes, "")
+	contains(t, report, "lacks the ConfigMap kube-root-ca.crt")
+}
+
+func TestClaimInUseShowsThatAListIsPartial(t *testing.T) {
+	const pod = `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"a","name":"p"},
+		"spec":{"nodeName":%q,"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":%q}}]},"status":{"phase":%q}}`
+	const exists = `SELECT quote(target_exists) FROM object_references WHERE target_kind = 'PersistentVolumeClaim'`
+	const all = "PersistentVolumeClaim/a,Pod/a,Secret/a"
+	for _, c := range []struct{ node, claim, phase, exists, known string }{
+		{"n", "omitted", "Running", "NULL", ""},
+		{"n", "listed", "Running", "1", all},
+		{"", "missing", "Pending", "0", all},
+		{"n", "missing", "Succeeded", "0", all},
+	} {
+		list := listOf("", fmt.Sprintf(pod, c.node, c.claim, c.phase),
+			bare("PersistentVolumeClaim", "a", "listed"), bare("Secret", "a", "s"))
+		imported, _ := runImport(t, Options{Files: saved(t, list)})
+		expectRows(t, imported, exists, c.exists)
+		expectRows(t, imported, knownScopes, c.known)
+
+		imported, _ = runImport(t, Options{Files: saved(t, list), Filter: Filter{Exclude: []string{"pvc"}}})
+		expectRows(t, imported, knownScopes, "Pod/a,Secret/a")
 	}
 }

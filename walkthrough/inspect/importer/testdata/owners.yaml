@@ -30,5 +30,6 @@ items:
 - {apiVersion: v1, kind: PersistentVolume, metadata: {name: released, uid: v2}, status: {phase: Released},
     spec: {claimRef: {kind: PersistentVolumeClaim, name: data, uid: c2, namespace: shop}}}
 - {apiVersion: v1, kind: ServiceAccount, metadata: {name: robot, uid: a1, namespace: shop}}
+- {apiVersion: v1, kind: ServiceAccount, metadata: {name: default, uid: a2, namespace: shop}}
 - {apiVersion: v1, kind: Secret, metadata: {name: token, uid: t1, namespace: shop,
     annotations: {kubernetes.io/service-account.name: robot, kubernetes.io/service-account.uid: a1}}}
