@@ -30,6 +30,16 @@ WHERE role <> 'podSelector' AND NOT EXISTS (
     SELECT * FROM json_each(labels) AS l
     WHERE l.key = label AND (choices IS NULL OR l.value IN (SELECT value FROM json_each(choices)))));
 
+-- The selectors that match a namespace as soon as it is created, when its name is its only label.
+-- The names to try are those in the selector, and '' for any other.
+CREATE TEMP TABLE kuberow_open_selectors AS
+SELECT DISTINCT selector FROM (
+  SELECT selector, '' AS name FROM kuberow_selectors
+  UNION SELECT selector, value FROM kuberow_terms, json_each(choices)) AS tried
+WHERE NOT EXISTS (SELECT * FROM main.live WHERE key = '/registry/namespaces/' || tried.name) AND NOT EXISTS (
+  SELECT * FROM kuberow_terms WHERE selector = tried.selector AND (operator IN ('In', 'Exists')) <> (
+    label = 'kubernetes.io/metadata.name' AND (choices IS NULL OR tried.name IN (SELECT value FROM json_each(choices)))));
+
 -- Each peer and port that a NetworkPolicy allows for a pod, in a form that does not depend on how it was written.
 CREATE TEMP TABLE policy_peers AS
 SELECT target AS ref, policy, direction, rule, peer, protocol,
@@ -38,6 +48,8 @@ SELECT target AS ref, policy, direction, rule, peer, protocol,
     SELECT coalesce(group_concat(target_name, ',' ORDER BY target_name), '') FROM selector_targets
     WHERE ref = own.ref AND target_kind = 'Namespace' AND selector = peer -> 'namespaceSelector')) AS namespaces,
   (SELECT group_concat(label || ' ' || operator || coalesce(' ' || choices, ''), ',' ORDER BY label, operator, choices)
-    FROM kuberow_terms WHERE selector = peer -> 'podSelector') AS pods
+    FROM kuberow_terms WHERE selector = peer -> 'podSelector') AS pods,
+  peer IS NULL AND rule IS NOT NULL
+    OR EXISTS (SELECT * FROM kuberow_open_selectors WHERE selector = peer -> 'namespaceSelector') AS new_namespaces
 FROM main.policy_rules JOIN selector_targets AS own ON ref = 'NetworkPolicy ' || namespace || '/' || policy
 WHERE target_kind = 'Pod';

@@ -288,6 +288,7 @@ VALUES
     SELECT count(*) = sum(namespaces = 'spruce-data' AND pods = 'app In ["store"]' AND protocol = 'TCP' AND port = 80
       OR namespaces = 'kube-system' AND protocol IN ('TCP', 'UDP') AND port IN (53, 'dns', 'dns-tcp')
       OR peer IN (SELECT peer FROM subnet WHERE NOT excepted) AND protocol = 'TCP' AND port = 443) FROM egress)),
+  ('14', 'no rule allows a namespace that is created later', (SELECT NOT max(new_namespaces) FROM egress)),
   ('14', 'the four pods and their namespaces keep their labels', (
     SELECT count(*) = 6 FROM given
     WHERE json_patch(json -> '$.metadata.labels', was -> '$.metadata.labels') = json -> '$.metadata.labels')),

@@ -309,6 +309,8 @@ VALUES
     SELECT min((namespaces, pods) IS ('yew', 'role In ["api"]')
       OR (namespaces, pods) IS ('yew-ops', 'role In ["backup"]'))
     FROM policy_peers WHERE ref = 'Pod yew/cache' AND direction = 'Ingress' AND rule)),
+  ('16a', 'no rule allows a namespace that is created later', (
+    SELECT NOT max(new_namespaces) FROM policy_peers WHERE ref = 'Pod yew/cache' AND direction = 'Ingress')),
   ('16b', 'cache is isolated for egress, and no rule allows any', (
     SELECT min(rule IS NULL) FROM policy_peers WHERE ref = 'Pod yew/cache' AND direction = 'Egress')),
   ('16b', 'api can connect to cache on TCP port 6379', (
