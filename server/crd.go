@@ -65,7 +65,7 @@ func (a *apiServer) installCustomViews(ctx context.Context) {
 				printers = append(printers, *r.Versions[0].Printer)
 			}
 		}
-		_, err := tables.InstallCustom(ctx, db, printers)
+		_, err := tables.Installer{Log: a.log}.InstallCustom(ctx, db, printers)
 		return err
 	})
 	if err != nil && ctx.Err() == nil {

@@ -21,6 +21,7 @@ import (
 // database is the open cluster.db.
 type database struct {
 	store *sqlstore.Store
+	log   *slog.Logger
 	views chan struct{} // closed once the SQL views exist
 
 	lazyViews func() error // installs the views once; nil without Config.LazyViews
@@ -118,7 +119,7 @@ func openDatabase(ctx context.Context, life *lifecycle, flags settings.Flags, lo
 	if err := keepOutOfGit(life, store, flags.DataDir); err != nil {
 		return nil, err
 	}
-	return &database{store: store, views: make(chan struct{})}, nil
+	return &database{store: store, log: log, views: make(chan struct{})}, nil
 }
 
 // keepOutOfGit precedes the first key or object. A cluster that has them already must start even on a full disk.
@@ -150,7 +151,9 @@ func (d *database) postponeViews() {
 }
 
 func (d *database) createViews(ctx context.Context) error {
-	err := d.store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) })
+	err := d.store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error {
+		return tables.Installer{Log: d.log}.Install(ctx, db)
+	})
 	if err == nil {
 		close(d.views)
 	}

@@ -1,6 +1,11 @@
 package server
 
-import "testing"
+import (
+	"context"
+	"testing"
+
+	"github.com/jmoiron/sqlx"
+)
 
 func TestLazyViewsAreInstalledOnFirstUse(t *testing.T) {
 	for name, use := range map[string]func(*Cluster) error{
@@ -20,4 +25,20 @@ func TestLazyViewsAreInstalledOnFirstUse(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+}
+
+func TestAnEditedViewIsLoggedWhenItIsReplaced(t *testing.T) {
+	dir := t.TempDir()
+	c, _ := startLogged(t, dir, "")
+	must(t, c.store.WithWriter(t.Context(), func(ctx context.Context, db *sqlx.Conn) error {
+		var view string
+		if err := db.GetContext(ctx, &view, `SELECT sql FROM sqlite_schema WHERE name = 'configmaps'`); err != nil {
+			return err
+		}
+		_, err := db.ExecContext(ctx, "DROP VIEW configmaps;"+view+" AND l.name <> 'my edit'")
+		return err
+	}))
+	must(t, c.Stop())
+	_, log := startLogged(t, dir, "")
+	log.want(t, "name=configmaps", "my edit")
 }

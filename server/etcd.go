@@ -216,7 +216,9 @@ func RunEtcd(ctx context.Context, c EtcdConfig, ready func(urls []string)) (err 
 		return err
 	}
 	ready(endpoints.urls)
-	err = store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error { return tables.Install(ctx, db) }) // for who reads the file
+	err = store.WithWriter(ctx, func(ctx context.Context, db *sqlx.Conn) error {
+		return tables.Installer{Log: log}.Install(ctx, db) // for readers of the file
+	})
 	if ctx.Err() != nil {
 		// Interrupted so early, the next start makes them.
 		return nil

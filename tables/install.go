@@ -9,6 +9,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"log/slog"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
@@ -26,13 +27,22 @@ type beginner interface {
 	BeginTxx(ctx context.Context, opts *sql.TxOptions) (*sqlx.Tx, error)
 }
 
+// Installer installs views.
+type Installer struct {
+	Log *slog.Logger // gets the text of each view or trigger that a user had edited; may be nil
+}
+
+// Install is [Installer.Install] for a new database or a copy, which has no edits that could be lost.
+func Install(ctx context.Context, db DB) error { return Installer{}.Install(ctx, db) }
+
 // Install makes the views that belong in the file, and drops the temporary ones that no user needs there.
 // A user's own table, view or index keeps its name. That is an error only if the API needs the view.
-func Install(ctx context.Context, db DB) error {
+func (i Installer) Install(ctx context.Context, db DB) error {
 	have, err := installed(ctx, db)
 	if err != nil {
 		return err
 	}
+	have.log = i.Log
 	stored, omitted := have.stored(all())
 	for _, t := range stored {
 		for _, v := range t.Views {
@@ -57,7 +67,7 @@ func Outdated(ctx context.Context, db Conn) (bool, error) {
 	stored, _ := have.stored(all())
 	for _, t := range stored {
 		for _, v := range t.Views {
-			if !have.taken(v.Name) && have.objects[v.Name].SQL != v.SQL {
+			if !have.taken(v.Name) && have.objects[v.Name].SQL != withChecksum(v.SQL) {
 				return true, nil
 			}
 		}
@@ -78,6 +88,7 @@ func addMissing(tables []Table, have schema) string {
 			if _, exists := have.objects[v.Name]; exists {
 				continue
 			}
+			v.SQL = withChecksum(v.SQL)
 			have.objects[v.Name] = schemaObject{Type: "view", Name: v.Name, Table: v.Name, SQL: v.SQL}
 			if first == "" {
 				first = v.SQL + ";\n"
@@ -127,10 +138,12 @@ func script(tables []Table, have schema) string {
 	for _, t := range tables {
 		for _, v := range t.Views {
 			name := strings.ToLower(v.Name)
+			v.SQL = withChecksum(v.SQL)
 			if have.taken(name) || have.objects[name].SQL == v.SQL {
 				continue
 			}
-			if _, exists := have.objects[name]; exists {
+			if old, exists := have.objects[name]; exists {
+				have.logEdit(old)
 				s.WriteString("DROP VIEW IF EXISTS " + quote(v.Name) + ";\n")
 			}
 			s.WriteString(v.SQL + ";\n")
@@ -139,9 +152,11 @@ func script(tables []Table, have schema) string {
 			}
 		}
 		for _, v := range t.triggers() {
+			v.SQL = withChecksum(v.SQL)
 			old, exists := have.triggers[strings.ToLower(v.Name)]
 			ours := old.Table == t.Name && old.builtinTrigger()
 			if !have.taken(t.Name) && old.SQL != v.SQL && (ours || !exists) {
+				have.logEdit(old)
 				fmt.Fprintf(&s, "DROP TRIGGER IF EXISTS %s;\n%s;\n", quote(v.Name), v.SQL)
 			}
 		}

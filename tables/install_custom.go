@@ -7,16 +7,22 @@ import (
 	"strings"
 )
 
+// InstallCustom is [Installer.InstallCustom] for a new database or a copy.
+func InstallCustom(ctx context.Context, db DB, definitions []Definition) ([]Table, error) {
+	return Installer{}.InstallCustom(ctx, db, definitions)
+}
+
 // InstallCustom installs the views of the given custom resources, drops those of all others, and returns the tables
 // in the order of the definitions.
 //
 // Each resource has a view named PLURAL.GROUP. The plural alone names the resource that kubectl would choose: a
 // built-in one, or else the one whose group sorts first. A user's own table or view always keeps its name.
-func InstallCustom(ctx context.Context, db DB, definitions []Definition) ([]Table, error) {
+func (i Installer) InstallCustom(ctx context.Context, db DB, definitions []Definition) ([]Table, error) {
 	have, err := installed(ctx, db)
 	if err != nil {
 		return nil, err
 	}
+	have.log = i.Log
 	preferred := map[string]string{} // group by plural
 	for _, d := range definitions {
 		if group, ok := preferred[d.Resource]; !ok || d.Group < group {
@@ -69,6 +75,7 @@ func (s schema) drop(matches func(schemaObject) bool) string {
 	var script strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(s.objects)) {
 		if o := s.objects[name]; matches(o) {
+			s.logEdit(o)
 			script.WriteString("DROP VIEW " + quote(o.Name) + ";\n")
 		}
 	}

@@ -38,7 +38,7 @@ func TestInstallAgain(t *testing.T) {
 	}
 	for _, table := range all() {
 		for _, v := range table.Views {
-			if diff := cmp.Diff(v.SQL, have.objects[v.Name].SQL); diff != "" && !table.isTemporary(v) {
+			if diff := cmp.Diff(withChecksum(v.SQL), have.objects[v.Name].SQL); diff != "" && !table.isTemporary(v) {
 				t.Errorf("view %s is not the one of the program (-want +got):\n%s", v.Name, diff)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -39,6 +40,7 @@ type schemaObject struct{ Type, Name, Table, SQL string }
 type schema struct {
 	objects, triggers map[string]schemaObject
 	triggersOn        map[string][]string // the CREATE TRIGGER statements of each view
+	log               *slog.Logger        // for edits that are discarded; may be nil
 }
 
 // installed reads the schema of the file.
@@ -56,7 +58,7 @@ func readSchema(ctx context.Context, db Conn, database string) (schema, error) {
 	if err := cmp.Or(sqlx.StructScan(result, &rows), result.Err()); err != nil {
 		return schema{}, fmt.Errorf("read installed views: %w", err)
 	}
-	s := schema{map[string]schemaObject{}, map[string]schemaObject{}, map[string][]string{}}
+	s := schema{objects: map[string]schemaObject{}, triggers: map[string]schemaObject{}, triggersOn: map[string][]string{}}
 	for _, o := range rows {
 		name := strings.ToLower(o.Name)
 		table := strings.ToLower(o.Table)

@@ -86,7 +86,7 @@ func storeNeeded(ctx context.Context, conn Conn) error {
 		if _, exists := have.objects[name]; exists {
 			continue
 		}
-		if _, err := conn.ExecContext(ctx, views[name].SQL); err != nil {
+		if _, err := conn.ExecContext(ctx, withChecksum(views[name].SQL)); err != nil {
 			return fmt.Errorf("store the view %s: %w", name, err)
 		}
 	}
