@@ -44,3 +44,26 @@ func TestUnexpectedPortWithdrawsTheGuess(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestReadyModeQualifiesTheAllClear(t *testing.T) {
+	for _, c := range []struct {
+		mode, pod  string
+		isAllClear bool
+	}{
+		{"ready", simulatedPod, false},
+		{"full", simulatedPod, true},
+		{"ready", strings.Replace(simulatedPod, "simulated://", "docker://", 1), true},
+	} {
+		s := openStore(t)
+		s.load(toJSON(t, c.pod))
+		s.MustExec(`INSERT INTO setting (name, value) VALUES ('pod-simulation', ?)`, c.mode)
+		for _, o := range []Options{{}, {Namespace: "default"}, {Key: "/registry/pods/default/p"}} {
+			if report := s.run(o); report.IsAllClear() != c.isAllClear {
+				t.Errorf("in %s mode, with %+v:\n%s", c.mode, o, report.Text(screen.Screen{}))
+			}
+		}
+		if report := s.run(Options{Namespace: "other"}); !report.IsAllClear() {
+			t.Errorf("without pods:\n%s", report.Text(screen.Screen{}))
+		}
+	}
+}

@@ -32,11 +32,15 @@ func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]stri
 	if err != nil {
 		return nil, err
 	}
+	assumed, err := r.uncheckedInReadyMode(ctx, namespace)
+	if err != nil {
+		return nil, err
+	}
 	addresses, err := r.uncheckedAddresses(ctx, namespace, asked.Workload)
 	if err != nil {
 		return nil, err
 	}
-	notes = append(notes, slices.Concat(kinds, programs, addresses)...)
+	notes = append(notes, slices.Concat(kinds, programs, assumed, addresses)...)
 	if r.networkError != nil {
 		notes = append(notes, "some connections, because the network model failed to "+r.networkError.Error())
 	}
@@ -137,6 +141,17 @@ func (r *reader) uncheckedPrograms(ctx context.Context, namespace, key string) (
 			AND NOT instr((SELECT json FROM all_objects WHERE key = pod.key), '"containerID":"docker://')
 		ORDER BY 1`, "/registry/events/"+strings.TrimPrefix(namespace+"/", "*/"), key)
 	return noteOn("what the simulator did not run (see the NotSimulated Events) in ", names), err
+}
+
+// uncheckedInReadyMode covers --pod-simulation=ready, which assumes results without an Event.
+func (r *reader) uncheckedInReadyMode(ctx context.Context, namespace string) (notes []string, err error) {
+	err = r.query(ctx, &notes, `
+		SELECT 'the commands and probes of pods, which --pod-simulation=ready assumes to work'
+		FROM setting WHERE name = 'pod-simulation' AND CASE value WHEN 'ready' THEN EXISTS (
+			SELECT * FROM live CROSS JOIN kv USING (id)
+			WHERE live.key > ?1 AND live.key < ?1 || '~' AND instr(kv.value, '"imageID":"simulated://')) END`,
+		"/registry/pods/"+strings.TrimPrefix(namespace+"/", "*/"))
+	return notes, err
 }
 
 // uncheckedAddresses names the ConfigMaps that a workload mounts, and the Secrets that it uses. workload_strings reads
