@@ -73,7 +73,7 @@ func compare(before, after state) []difference { return endstate.Progress(before
 func (t *test) relevant(differences []difference) (lines []string) {
 	for _, d := range differences {
 		if !t.ignores(d) {
-			lines = append(lines, subjectOf(d)+": "+d.Text)
+			lines = append(lines, subjectOf(d)+": "+endstate.WithoutHashes(d.Text))
 		}
 	}
 	return lines

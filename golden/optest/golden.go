@@ -82,6 +82,7 @@ func (t *test) checkGolden() error {
 		}
 		return err
 	}
+	got.KeepSalt(want)
 	differences := t.relevant(want.Compare(got))
 	switch {
 	case want.FirstFormat && len(differences) > 0:
@@ -91,9 +92,32 @@ func (t *test) checkGolden() error {
 		return t.convertGolden(got)
 	case !t.Update:
 		t.addGolden(differences, "the end state differs from "+t.Golden)
-	case len(differences) > 0: // a file that matches is left alone, because it may have comments and added wildcards
+	case len(differences) > 0:
+		return t.writeGolden(got)
+	default: // a file that matches is not rewritten, because it may have comments and added wildcards
+		return t.saltGolden(want, got)
+	}
+	return nil
+}
+
+// saltGolden replaces the unsalted hashes of a file that passes.
+func (t *test) saltGolden(want, got *endstate.Golden) error {
+	text, err := textfile.Read(t.Golden)
+	if err != nil {
+		return err
+	}
+	text = want.SaltText(text)
+	if text == nil {
+		return nil
+	}
+	salted, err := endstate.ParseGolden(text)
+	if err != nil || len(t.relevant(salted.Compare(got))) > 0 { // other text looked like a hash
 		return t.writeGolden(got)
 	}
+	if err := replace(t.Golden, text); err != nil {
+		return err
+	}
+	t.note("Salted the hashes in " + t.Golden)
 	return nil
 }
 

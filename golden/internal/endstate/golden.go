@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	kjson "k8s.io/apimachinery/pkg/util/json"
@@ -16,8 +17,8 @@ import (
 
 const (
 	formatKey     = "format" // cannot be the name of an object, which has a slash
-	currentFormat = 3
-	sameFormat    = 2           // has the same text, and so is read as the current one
+	currentFormat = 4
+	oldestFormat  = 2           // from this one on, a file at most lacks a salt, and so is read as the current one
 	deletedField  = "<deleted>" // the only field of an object of the setup that no longer exists
 )
 
@@ -25,6 +26,7 @@ const (
 type Golden struct {
 	objects objects
 	rules   map[place]rules
+	salt    salt
 	// FirstFormat means that the file has no format line. It lacks values, and is only fit for the check in convert.go.
 	FirstFormat bool
 
@@ -98,9 +100,11 @@ func (g *Golden) Compare(got *Golden) []Difference {
 	if g.FirstFormat {
 		differences = compareFirstFormat(g.objects, got)
 	} else {
-		differences = append(compare(g.objects, align(g.objects, got.objects)), g.brokenRules(got)...)
+		aligned := align(g.objects, g.salt.applyToObjects(got.objects))
+		differences = append(compare(g.objects, aligned), g.brokenRules(got)...)
 	}
-	return unstage(slices.DeleteFunc(slices.DeleteFunc(differences, got.isOlderHash), isNewerJobLabel))
+	differences = slices.DeleteFunc(differences, func(d Difference) bool { return got.isOlderHash(d, g.salt) })
+	return unstage(slices.DeleteFunc(differences, isNewerJobLabel))
 }
 
 var generatedJobLabel = lazyregexp.New(
@@ -124,7 +128,14 @@ func (g *Golden) Marshal() ([]byte, error) {
 			}
 		}
 	}
-	text := fmt.Appendf(nil, "%s: %d\n", formatKey, currentFormat)
+	s := g.salt
+	if hasHashes(file) {
+		s = s.orNew()
+	}
+	for name, object := range file {
+		file[name] = s.applyToFields(name, object)
+	}
+	text := []byte(s.header() + "\n")
 	if len(file) == 0 {
 		return text, nil
 	}
@@ -152,13 +163,17 @@ func ParseGolden(text []byte) (*Golden, error) {
 		return nil, err
 	}
 	format, hasFormat := raw[formatKey]
-	number := strings.Trim(string(format), `"`)
-	if hasFormat && number != fmt.Sprint(currentFormat) && number != fmt.Sprint(sameFormat) {
+	number, _ := strconv.Atoi(strings.Trim(string(format), `"`)) // 0 is no format either
+	if hasFormat && (number < oldestFormat || number > currentFormat) {
 		return nil, fmt.Errorf("this release cannot read format %s; upgrade kuberow, or rewrite the file with --update",
 			format)
 	}
 	delete(raw, formatKey)
 	g := &Golden{objects: objects{}, rules: map[place]rules{}, FirstFormat: !hasFormat}
+	if value, found := raw[saltKey]; found && json.Unmarshal(value, &g.salt) != nil {
+		return nil, fmt.Errorf("%s must be a string", saltKey)
+	}
+	delete(raw, saltKey)
 	for _, name := range slices.Sorted(maps.Keys(raw)) {
 		parsed, err := parseFields(raw[name])
 		if err == nil && hasFormat {

@@ -124,7 +124,7 @@ func (g *Golden) brokenRules(got *Golden) (all []Difference) {
 		if len(e.samples) == 0 { // the field's own line decides whether it may be missing
 			continue
 		}
-		if text := e.misfit(g.rules[at]); text != "" {
+		if text := e.misfit(g.rules[at], g.salt); text != "" {
 			all = append(all, at.difference(text))
 			continue
 		}
@@ -140,10 +140,11 @@ func (g *Golden) brokenRules(got *Golden) (all []Difference) {
 	return all
 }
 
-func (e evidence) misfit(r rules) (text string) {
+func (e evidence) misfit(r rules, fileSalt salt) (text string) {
 	pattern, hasPattern := r[patternRule]
-	if e.isSecret() && strings.HasPrefix(pattern, hashPrefix) {
-		if !slices.ContainsFunc(e.variations, func(v *variation) bool { return v.publicPattern() == pattern }) {
+	if e.isSecret() && isHash(pattern) {
+		fits := func(v *variation) bool { return fileSalt.apply(v.publicPattern()) == pattern }
+		if !slices.ContainsFunc(e.variations, fits) {
 			return otherSecretText
 		}
 		hasPattern = false
@@ -168,13 +169,15 @@ func (e evidence) isCopiedTo(other place) bool {
 }
 
 // isOlderHash reports whether a file differs only because its hash of a Secret includes what the cluster chose.
-func (g *Golden) isOlderHash(d Difference) bool {
+func (g *Golden) isOlderHash(d Difference, fileSalt salt) bool {
 	at := placeOf(d.Object, d.Field)
 	want, _ := d.want.(string)
 	got, isFixed := d.got.(string)
-	if !at.isSecret() || !isFixed || !strings.HasPrefix(want, hashPrefix) {
+	if !at.isSecret() || !isFixed || !isHash(want) {
 		return false
 	}
-	hadIt := func(s sample) bool { return s.shown == got && s.rawHash == want }
+	hadIt := func(s sample) bool {
+		return fileSalt.apply(fmt.Sprint(s.shown)) == got && fileSalt.apply(s.rawHash) == want
+	}
 	return tokenPlaceholder().MatchString(got) || slices.ContainsFunc(g.evidenceFor(at).samples, hadIt)
 }

@@ -26,7 +26,8 @@ func TestGoldenFileNoticesADeletedObjectOfTheSetup(t *testing.T) {
 
 func TestInvalidGoldenFiles(t *testing.T) {
 	for text, want := range map[string]string{
-		"format: 4":                      "cannot read format 4",
+		"format: 5":                      "cannot read format 5",
+		"format: 4\nsalt: [1]":           "salt must be a string",
 		"format: 2\na/x: {v.<type>: 1}":  "a/x: v.<type> must be a string",
 		"format: 3\na/x: {v.<limit>: a}": "a/x: v.<limit> must be",
 		"a/x: 1":                         "a/x: expected one line per field",

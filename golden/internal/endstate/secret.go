@@ -10,7 +10,7 @@ import (
 	"kuberow/internal/base/lazyregexp"
 )
 
-// Findings and golden files get published, so they have only a hash of each value of a Secret.
+// Findings and golden files get published, so a state has only a hash of each value of a Secret. See also salt.go.
 
 const (
 	hashPrefix = "<sha256 "

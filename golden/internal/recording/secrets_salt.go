@@ -1,23 +1,17 @@
 package recording
 
 import (
-	"crypto/pbkdf2"
-	"crypto/sha256"
 	"fmt"
 	"strings"
 
+	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
 )
 
-// Whoever has a file can test guesses against its hashes, as a replay does. A salt and PBKDF2 make that slow, and rule
-// out precomputed tables. A file keeps the salt that it has, so that an update changes only the hashes of changed
-// values. Earlier releases wrote none, and a new salt could not take their hashes out of a repository's history.
+// A file keeps the salt that it has, so that an update changes only the hashes of changed values. Earlier releases
+// wrote none, and a new salt could not take their hashes out of a repository's history.
 
-const (
-	saltHeader = "# salt: "
-	// saltRounds take about a millisecond, and a chart can have a thousand secret settings.
-	saltRounds = 4096
-)
+const saltHeader = "# salt: "
 
 var (
 	saltSyntax = lazyregexp.New(`^` + saltHeader + `[0-9a-f]{12}$`)
@@ -43,8 +37,7 @@ func (m *masker) salted(text string) string {
 	return secretPlaceholder().ReplaceAllStringFunc(text, func(plain string) string {
 		done, found := m.run.salted.Load(m.salt + plain)
 		if !found {
-			key, _ := pbkdf2.Key(sha256.New, plain, []byte(m.salt), saltRounds, sha256.Size) // the length is valid
-			done = fmt.Sprintf("<secret %.6x>", key)
+			done = varying.SaltedSecret(m.salt, plain)
 			m.run.salted.Store(m.salt+plain, done)
 		}
 		return fmt.Sprint(done)
