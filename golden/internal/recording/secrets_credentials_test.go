@@ -76,3 +76,18 @@ func TestAPasswordThatIsAlsoAnImageIsReported(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestPasswordInAConfigurationFileIsMaskedAndCompared(t *testing.T) {
+	script := func(password string) string {
+		return `PUT configmaps/c > {data: {app.yaml: "user: Pear\npassword: ` + password + `\n"}}`
+	}
+	for _, password := range []string{"Quince", "zq"} {
+		f := merged(t, newFile, script(password))
+		if text := f.String(); strings.Contains(text, password) || !strings.Contains(text, "Pear") {
+			t.Errorf("got\n%s", text)
+		}
+		if len(f.Compare(session(t, script(password)))) > 0 || len(f.Compare(session(t, script("Medlar")))) == 0 {
+			t.Errorf("only %s must pass", password)
+		}
+	}
+}

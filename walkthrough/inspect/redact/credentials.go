@@ -34,6 +34,8 @@ var (
 	// indirection matches a variable, a command substitution, a template, a mask or a path.
 	indirection = lazyregexp.New(`^(\$[({]|\$[A-Za-z_]\w*$|\{\{|<.*>$|(/[a-z\d._-]+)+/?$)`)
 
+	startsJSON = lazyregexp.New(`^\s*[\[{]`)
+
 	// By the API's conventions, a field such as tlsSecret holds the name of a Secret or of its key.
 	referenceField = lazyregexp.New(`(?i)(secret|credentials?|secret[_-]?key)$`)
 	objectName     = lazyregexp.New(`^[a-z][a-z\d./-]*$`)
@@ -75,10 +77,18 @@ func (replace Replacer) literal(name, value string) string {
 
 // CredentialsInText replaces the passwords in URLs, the values of assignments such as password=..., and JSON Web
 // Tokens.
-func CredentialsInText(text string, replace Replacer) string {
-	var found []textmask.Match
+func CredentialsInText(text string, replace Replacer) string { return replace.inText(text, nil) }
+
+// inText also replaces a file's settings, which are already found.
+func (replace Replacer) inText(text string, found []span) string {
+	startsSetting := map[int]bool{}
+	for _, f := range found {
+		startsSetting[f.start] = true
+	}
 	add := func(name string, start, end int) {
-		found = append(found, textmask.Match{Entry: textmask.Entry{Value: name}, Start: start, End: end})
+		if !startsSetting[start] { // a replacer must not get a part of the value too
+			found = append(found, span{name, start, end})
+		}
 	}
 	if strings.Contains(text, "@") {
 		for _, at := range urlPassword().FindAllStringSubmatchIndex(text, -1) {
@@ -101,20 +111,26 @@ func CredentialsInText(text string, replace Replacer) string {
 	if found == nil {
 		return text
 	}
-	slices.SortStableFunc(found, func(a, b textmask.Match) int { return a.Start - b.Start })
+	slices.SortStableFunc(found, func(a, b span) int { return a.start - b.start })
 	var out strings.Builder
 	done := 0
 	for _, f := range found {
-		start := max(f.Start, done)
-		if start >= f.End {
+		start := max(f.start, done)
+		if start >= f.end {
 			continue
 		}
-		if with := replace.literal(f.Value, text[start:f.End]); with != text[start:f.End] {
+		if with := replace.literal(f.name, text[start:f.end]); with != text[start:f.end] {
 			out.WriteString(text[done:start] + with)
-			done = f.End
+			done = f.end
 		}
 	}
 	return out.String() + text[done:]
+}
+
+// A span has the name of a credential, and the offsets of its value.
+type span struct {
+	name       string
+	start, end int
 }
 
 // An assignment has the offsets of an equals sign, and of the value after it without its quotes.
@@ -160,7 +176,7 @@ func Credentials(object any, known *Known, replace Replacer) bool {
 // CredentialsInJSON is Credentials for an encoded object. One without credentials keeps its exact bytes.
 func CredentialsInJSON(value []byte, replace Replacer) []byte {
 	w := credentialWalker{replace: replace}
-	return []byte(w.text(string(value), ""))
+	return []byte(w.text(string(value), "", ""))
 }
 
 // A credentialWalker writes only what it replaces, so that others may read an object in which it replaces nothing.
@@ -168,6 +184,7 @@ type credentialWalker struct {
 	known   *Known
 	replace Replacer
 	changes int
+	inFile  bool // in a JSON file of a ConfigMap, which need not follow the API's conventions
 }
 
 // walk takes a value and the name of the field that holds it.
@@ -175,6 +192,10 @@ func (w *credentialWalker) walk(v any, parent string) {
 	switch v := v.(type) {
 	case map[string]any:
 		for _, field := range slices.Sorted(maps.Keys(v)) {
+			if number, ok := v[field].(json.Number); ok && w.inFile {
+				w.number(v, field, number)
+				continue
+			}
 			text, isString := v[field].(string)
 			if !isString && !slices.Contains(opaqueFields, field) {
 				w.walk(v[field], field)
@@ -192,7 +213,7 @@ func (w *credentialWalker) walk(v any, parent string) {
 			text, isString := item.(string)
 			if !isString {
 				w.walk(item, parent)
-			} else if with := w.text(text, parent); with != text {
+			} else if with := w.text(text, "", parent); with != text {
 				v[i] = with
 				w.changes++
 			}
@@ -207,23 +228,43 @@ func (w *credentialWalker) field(object map[string]any, field, parent string) st
 		return text
 	}
 	if !IsCredential(object, field) {
-		return w.text(text, parent)
+		return w.text(text, field, parent)
 	}
-	if parent != "data" && referenceField().MatchString(field) && objectName().MatchString(text) {
+	followsAPI := parent != "data" && !w.inFile
+	if followsAPI && referenceField().MatchString(field) && objectName().MatchString(text) {
+		return text
+	}
+	if w.inFile && namesSecret(field, text) {
 		return text
 	}
 	return w.replace.literal(nameOf(object, field), text)
 }
 
+// number replaces a password that consists of digits.
+func (w *credentialWalker) number(object map[string]any, field string, number json.Number) {
+	name := nameOf(object, field)
+	if !IsCredentialName(name) {
+		return
+	}
+	if with := w.replace.literal(name, number.String()); with != number.String() {
+		object[field] = with
+		w.changes++
+	}
+}
+
 // text also looks into JSON, such as the copy of an object that kubectl apply leaves in an annotation.
-func (w *credentialWalker) text(text, parent string) string {
-	if strings.HasPrefix(text, "{") && json.Valid([]byte(text)) {
+func (w *credentialWalker) text(text, field, parent string) string {
+	isFile := parent == "data"
+	if (strings.HasPrefix(text, "{") || isFile && startsJSON().MatchString(text)) && json.Valid([]byte(text)) {
 		var object any
 		decoder := json.NewDecoder(strings.NewReader(text))
 		decoder.UseNumber()
 		_ = decoder.Decode(&object) // cannot fail: the JSON is valid
 		before := w.changes
+		wasInFile := w.inFile
+		w.inFile = wasInFile || isFile
 		w.walk(object, "")
+		w.inFile = wasInFile
 		if w.changes == before {
 			return text
 		}
@@ -231,6 +272,10 @@ func (w *credentialWalker) text(text, parent string) string {
 	}
 	if parent == "env" || parent == "command" || parent == "args" {
 		text = w.known.Text(text)
+	}
+	// A single line elsewhere is more often a message, such as "token: expired".
+	if isFile || strings.Contains(text, "\n") {
+		return w.replace.inText(text, settings(field, text))
 	}
 	return CredentialsInText(text, w.replace)
 }

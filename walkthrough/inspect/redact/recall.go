@@ -34,7 +34,7 @@ func (r *Recollection) Compare(known *Known, key string, shown, stored []byte) {
 	rewriteMessages(shown, inEvent, func(field, text string) string {
 		isExplained := func(plain string) bool {
 			hidden := known.Text(plain)
-			return hidden == text || CredentialsInText(hidden, Hide) == text
+			return hidden == text || (&credentialWalker{replace: Hide}).text(hidden, "", "") == text
 		}
 		if strings.Contains(text, Hidden) && !slices.ContainsFunc(texts[field], isExplained) {
 			r.note(key, field, text, texts[field])
