@@ -42,7 +42,7 @@ func (e *exporter) recallFile(top *object.Tree, r row) error {
 		return err
 	}
 	exported, err := file.Contents()
-	if err != nil || !strings.Contains(exported, redact.Hidden) {
+	if err != nil || !strings.Contains(exported, redact.Hidden) && !e.known.HasUnchecked() {
 		return err
 	}
 	current, err := e.render(r)

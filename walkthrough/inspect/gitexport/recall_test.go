@@ -88,3 +88,24 @@ func TestContinuedExportKeepsValuesHidden(t *testing.T) {
 		})
 	}
 }
+
+func TestCompactionChangesNoMessageOfAContinuedExport(t *testing.T) {
+	s := newSource(t, 1)
+	dir := t.TempDir()
+	s.put("secrets", "default", "s", map[string][]byte{"password": []byte(password)})
+	s.quote("a", "harmless")
+	s.export(dir)
+	s.quote("b", "never exported "+password)
+	s.forgetSecret()
+	s.export(dir)
+	s.quote("b", "harmless too")
+	s.export(dir)
+	files := contents(t, dir)
+	if log := runGit(t, dir, "log", "-p"); strings.Contains(log, password) || strings.Count(log, "as it was") != 2 {
+		t.Errorf("want no password, and one baseline after the first:\n%s", log)
+	}
+	if !strings.Contains(files["default/configmaps/a.yaml"], "harmless") ||
+		!strings.Contains(files["default/configmaps/b.yaml"], "harmless too") {
+		t.Errorf("a harmless message is hidden: %q", files)
+	}
+}

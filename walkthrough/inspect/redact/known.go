@@ -18,18 +18,29 @@ import (
 
 // Known hides the values of a cluster's Secrets in free text: messages, command lines and output. A nil one hides
 // nothing.
-type Known struct{ values textmask.Matcher }
+type Known struct {
+	values    textmask.Matcher
+	unchecked unchecked // see compacted.go
+}
+
+// A Placeholder returns the text to put in place of a value, or "" to leave it visible. revision has the value.
+type Placeholder func(value string, revision int64) string
 
 // ReadKnown reads every version of every Secret, because a message may outlive the value that it quotes.
 func ReadKnown(ctx context.Context, db sqlx.QueryerContext) (*Known, error) {
-	return ReadKnownFunc(ctx, db, func(string, int64) string { return Hidden })
+	always := func(text string) Placeholder {
+		return func(string, int64) string { return text }
+	}
+	return readKnown(ctx, db, always(Hidden), always(Unchecked))
 }
 
 // ReadKnownFunc is like ReadKnown, but calls placeholder once per value, with the first revision that has it.
-// A value whose placeholder is empty stays visible.
-func ReadKnownFunc(
-	ctx context.Context, db sqlx.QueryerContext, placeholder func(value string, revision int64) string,
-) (*Known, error) {
+// A message that cannot be checked counts as a value.
+func ReadKnownFunc(ctx context.Context, db sqlx.QueryerContext, placeholder Placeholder) (*Known, error) {
+	return readKnown(ctx, db, placeholder, placeholder)
+}
+
+func readKnown(ctx context.Context, db sqlx.QueryerContext, placeholder, forUnchecked Placeholder) (*Known, error) {
 	k := &Known{}
 	var names []string
 	seen := map[string]bool{}
@@ -53,7 +64,10 @@ func ReadKnownFunc(
 	if err != nil {
 		return nil, fmt.Errorf("read the Secrets to hide: %w", err)
 	}
-	if k.values.Empty() {
+	if err := k.readUnchecked(ctx, db, forUnchecked); err != nil {
+		return nil, fmt.Errorf("find the messages that may quote a compacted Secret: %w", err)
+	}
+	if k.values.Empty() && !k.HasUnchecked() {
 		return nil, nil //nolint:nilnil // a nil Known hides nothing
 	}
 	return k, k.keepNames(ctx, db, names)

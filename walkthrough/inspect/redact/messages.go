@@ -29,7 +29,7 @@ func (k *Known) Messages(value []byte) []byte {
 	if k == nil {
 		return value
 	}
-	return rewriteMessages(value, isEvent(value), func(_, text string) string { return k.Text(text) })
+	return rewriteMessages(value, isEvent(value), func(_, text string) string { return k.Message(text) })
 }
 
 func isEvent(stored []byte) bool { return bytes.HasPrefix(stored, []byte(`{"kind":"Event"`)) }

@@ -23,7 +23,7 @@ type Recollection struct {
 }
 
 // Compare notes what is hidden in shown, a redacted version of the object that is now stored, if known does not hide
-// it anyway. Both are JSON.
+// it anyway. Both are JSON. It also tells known which messages are already published.
 func (r *Recollection) Compare(known *Known, key string, shown, stored []byte) {
 	inEvent := isEvent(stored)
 	texts := map[string][]string{}
@@ -36,18 +36,23 @@ func (r *Recollection) Compare(known *Known, key string, shown, stored []byte) {
 			hidden := known.Text(plain)
 			return hidden == text || (&credentialWalker{replace: Hide}).text(hidden, "", "") == text
 		}
-		if strings.Contains(text, Hidden) && !slices.ContainsFunc(texts[field], isExplained) {
-			r.note(key, field, text, texts[field])
+		if i := slices.IndexFunc(texts[field], isExplained); i >= 0 {
+			known.notePublished(texts[field][i])
+		} else if strings.Contains(text, Hidden) {
+			r.note(known, key, field, text, texts[field])
 		}
 		return text
 	})
 }
 
-func (r *Recollection) note(key, field, shown string, stored []string) {
+func (r *Recollection) note(known *Known, key, field, shown string, stored []string) {
 	before := len(r.values)
 	if shown != Hidden { // a placeholder alone fits any text
 		for _, text := range stored {
-			r.values = append(r.values, hiddenIn(shown, text)...)
+			if values := hiddenIn(shown, text); values != nil {
+				r.values = append(r.values, values...)
+				known.notePublished(text)
+			}
 		}
 	}
 	if len(r.values) > before {
@@ -82,7 +87,7 @@ func (r *Recollection) Messages(known *Known, key string, value []byte) []byte {
 		if text != "" && slices.Contains(r.opaque[key], field) {
 			return Hidden
 		}
-		return known.Text(text)
+		return known.Message(text)
 	})
 }
 

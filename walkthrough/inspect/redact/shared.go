@@ -25,7 +25,7 @@ func SharedText(ctx context.Context, text string) string {
 	if !isForSharing(ctx) {
 		return text
 	}
-	return CredentialsInText(KnownIn(ctx).Text(text), Hide)
+	return CredentialsInText(KnownIn(ctx).Message(text), Hide)
 }
 
 // NumberedCredentials is a Replacer that numbers values as Numbered does, so that a comparison still finds a change.

@@ -129,7 +129,7 @@ func (p *Page) answersToSave(ctx context.Context) (*answers, error) {
 	}
 	ctx = redact.WithKnown(ctx, known)
 	for key, symptom := range found.symptoms {
-		found.symptoms[key] = known.Text(symptom)
+		found.symptoms[key] = known.Message(symptom)
 	}
 	whole.Commands = slices.Clone(whole.Commands) // the live page shares them
 	for i, c := range whole.Commands {
