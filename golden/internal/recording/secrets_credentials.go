@@ -14,6 +14,9 @@ import (
 // learnCredentials finds the passwords that a marked body has outside Secrets, as in a variable or a URL.
 func (s *secrets) learnCredentials(body any) {
 	redact.Credentials(body, nil, func(name, value string) string {
+		if name == redact.PrivateKey && credential().FindString(value) == value {
+			return value // hideSecrets masks it by its form
+		}
 		if known, found := s.credentials[value]; !found || name < known {
 			s.credentials[value] = name
 		}
@@ -25,7 +28,10 @@ func (s *secrets) learnCredentials(body any) {
 func (s *secrets) credentialsBeyond(entries []textmask.Entry) map[string]string {
 	known := matcherOf(entries)
 	others := maps.Clone(s.credentials)
-	maps.DeleteFunc(others, func(value, _ string) bool { return hideSecrets(value, known, unchanged) != value })
+	maps.DeleteFunc(others, func(value, name string) bool {
+		// Another mask may cover only the first line of a key.
+		return name != redact.PrivateKey && hideSecrets(value, known, unchanged) != value
+	})
 	return others
 }
 

@@ -3,6 +3,8 @@ package importer
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
 	"strconv"
 	"strings"
 	"sync"
@@ -10,6 +12,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"k8s.io/apimachinery/pkg/types"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/inspect/redact"
 )
 
@@ -85,11 +88,35 @@ func (s *standIns) recall(ctx context.Context, db *sqlx.DB) error {
 		if err := rows.Scan(&uid, &value); err != nil {
 			return err
 		}
-		redact.CredentialsInJSON(value, func(_, standIn string) string {
+		for _, standIn := range standInsIn(value) {
 			s.stored[uid] = append(s.stored[uid], standIn)
 			s.last = max(s.last, standInNumber(standIn))
-			return standIn
-		})
+		}
 	}
 	return rows.Err()
+}
+
+// storedStandIn also matches a stand-in in base64.
+var storedStandIn = lazyregexp.New(standInPrefix + `\d+|aGlkZGVuL[A-Za-z0-9]+=*`)
+
+// standInsIn returns an object's stand-ins in the order in which hide wrote them.
+// It searches for their text, because the stand-in of a key no longer looks like a credential.
+func standInsIn(value []byte) (found []string) {
+	var object any
+	if storedStandIn().Match(value) && json.Unmarshal(value, &object) == nil {
+		sorted, _ := json.Marshal(object) // cannot fail: it was decoded from JSON
+		found = storedStandIn().FindAllString(string(sorted), -1)
+	}
+	for i, standIn := range found {
+		if plain, err := base64.StdEncoding.DecodeString(standIn); err == nil {
+			found[i] = string(plain)
+		}
+	}
+	if found == nil { // an earlier release stored the values themselves
+		redact.CredentialsInJSON(value, func(_, credential string) string {
+			found = append(found, credential)
+			return credential
+		})
+	}
+	return found
 }

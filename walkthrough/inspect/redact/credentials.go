@@ -41,10 +41,8 @@ var (
 	objectName     = lazyregexp.New(`^[a-z][a-z\d./-]*$`)
 )
 
-// opaqueFields stay as they are, because they select objects, must be base64 or hold a schema's examples.
-var opaqueFields = []string{
-	"labels", "matchLabels", "selector", "nodeSelector", "binaryData", "openAPIV3Schema", "managedFields",
-}
+// opaqueFields stay as they are, because they select objects or hold a schema's examples.
+var opaqueFields = []string{"labels", "matchLabels", "selector", "nodeSelector", "openAPIV3Schema", "managedFields"}
 
 // IsCredentialName reports whether a name ends in a word such as password or token.
 func IsCredentialName(name string) bool {
@@ -75,12 +73,13 @@ func (replace Replacer) literal(name, value string) string {
 	return replace(name, value)
 }
 
-// CredentialsInText replaces the passwords in URLs, the values of assignments such as password=..., and JSON Web
-// Tokens.
+// CredentialsInText replaces the passwords in URLs, the values of assignments such as password=..., private keys and
+// JSON Web Tokens.
 func CredentialsInText(text string, replace Replacer) string { return replace.inText(text, nil) }
 
 // inText also replaces a file's settings, which are already found.
 func (replace Replacer) inText(text string, found []span) string {
+	found = append(privateKeys(text), found...) // first, so that a key wins over a setting with its first line
 	startsSetting := map[int]bool{}
 	for _, f := range found {
 		startsSetting[f.start] = true
@@ -227,6 +226,9 @@ func (w *credentialWalker) field(object map[string]any, field, parent string) st
 	if parent == "env" && field == "name" {
 		return text
 	}
+	if parent == "binaryData" {
+		return w.binary(text)
+	}
 	if !IsCredential(object, field) {
 		return w.text(text, field, parent)
 	}
@@ -238,6 +240,14 @@ func (w *credentialWalker) field(object map[string]any, field, parent string) st
 		return text
 	}
 	return w.replace.literal(nameOf(object, field), text)
+}
+
+// binary replaces a file in base64 as a whole.
+func (w *credentialWalker) binary(text string) string {
+	if isEncodedKey(text) {
+		return w.replace.encoded(PrivateKey, text)
+	}
+	return text
 }
 
 // number replaces a password that consists of digits.
@@ -254,6 +264,9 @@ func (w *credentialWalker) number(object map[string]any, field string, number js
 
 // text also looks into JSON, such as the copy of an object that kubectl apply leaves in an annotation.
 func (w *credentialWalker) text(text, field, parent string) string {
+	if isEncodedKey(text) {
+		return w.replace.encoded(PrivateKey, text)
+	}
 	isFile := parent == "data"
 	if (strings.HasPrefix(text, "{") || isFile && startsJSON().MatchString(text)) && json.Valid([]byte(text)) {
 		var object any

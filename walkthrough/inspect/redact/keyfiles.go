@@ -32,7 +32,7 @@ var (
 func keyIn(text string) string {
 	switch {
 	case pemKey().MatchString(text), clientKey().MatchString(text):
-		return "a private key"
+		return PrivateKey
 	case encryptionProvider().MatchString(text) && encryptionKey().MatchString(text):
 		return "an encryption key"
 	case kubeconfigContexts().MatchString(text) && kubeconfigToken().MatchString(text):
