@@ -73,8 +73,8 @@ func (replace Replacer) literal(name, value string) string {
 	return replace(name, value)
 }
 
-// CredentialsInText replaces the passwords in URLs, the values of assignments such as password=..., private keys and
-// JSON Web Tokens.
+// CredentialsInText replaces the passwords in URLs, values such as those of password=X and --password X, private keys
+// and JSON Web Tokens.
 func CredentialsInText(text string, replace Replacer) string { return replace.inText(text, nil) }
 
 // inText also replaces a file's settings, which are already found.
@@ -101,6 +101,9 @@ func (replace Replacer) inText(text string, found []span) string {
 	}
 	for _, at := range assignments(text) {
 		add(lastWord(text[:at.sign]), at.start, at.end)
+	}
+	for _, value := range flagValues(text) {
+		add(value.name, value.start, value.end)
 	}
 	if strings.Contains(text, "eyJ") {
 		for _, at := range bearer().FindAllStringIndex(text, -1) {
@@ -195,6 +198,10 @@ func (w *credentialWalker) walk(v any, parent string) {
 				w.number(v, field, number)
 				continue
 			}
+			if args, ok := v[field].([]any); ok && field == "args" {
+				w.list(args, field, lastOfCommand(v))
+				continue
+			}
 			text, isString := v[field].(string)
 			if !isString && !slices.Contains(opaqueFields, field) {
 				w.walk(v[field], field)
@@ -208,15 +215,28 @@ func (w *credentialWalker) walk(v any, parent string) {
 			}
 		}
 	case []any:
-		for i, item := range v {
-			text, isString := item.(string)
-			if !isString {
-				w.walk(item, parent)
-			} else if with := w.text(text, "", parent); with != text {
-				v[i] = with
-				w.changes++
-			}
+		w.list(v, parent, "")
+	}
+}
+
+// list also takes the argument that precedes the first item, if any.
+func (w *credentialWalker) list(items []any, parent, previous string) {
+	for i, item := range items {
+		text, isString := item.(string)
+		if !isString {
+			w.walk(item, parent)
+			previous = ""
+			continue
 		}
+		with := w.replace.argument(previous, text)
+		if with == text {
+			with = w.text(text, "", parent)
+		}
+		if with != text {
+			items[i] = with
+			w.changes++
+		}
+		previous = text
 	}
 }
 
