@@ -32,10 +32,10 @@ type standIns struct {
 	claimed map[string]bool
 }
 
-// hide returns an object with stand-ins for its credentials.
-func (s *standIns) hide(o *object) []byte {
+// hide returns an object with stand-ins for its credentials, and for the known values, if any.
+func (s *standIns) hide(o *object, known *redact.Known) []byte {
 	position := -1
-	return redact.CredentialsInJSON(o.json, func(_, value string) string {
+	return known.CredentialsInJSON(o.json, func(_, value string) string {
 		position++
 		return s.of(value, o.uid, position)
 	})

@@ -67,6 +67,7 @@ type Copy struct {
 	causes  *lru.Cache // by UID, the object's latest change that its dependents may react to
 
 	standIns standIns
+	secrets  secretValues
 }
 
 const maxCauses = 200_000

@@ -37,7 +37,7 @@ type object struct {
 
 func (o *object) String() string { return o.gvk.Kind + " " + path.Join(o.namespace, o.name) }
 
-// accept is the entry for all objects, so that Secret values never reach the disk. If the object is unusable,
+// accept is the entry for all objects, so that a Secret's data never reaches the disk. If the object is unusable,
 // it reports that and returns nil.
 func (c *Copy) accept(from string, raw dump.Object) *object {
 	o, err := c.prepare(raw)

@@ -91,7 +91,7 @@ func (c *Copy) reopen(ctx context.Context, db *sqlx.DB) error {
 		return fmt.Errorf("read %s: %w", c.origin(), err)
 	}
 	c.feeds = c.filtered(c.feeds)
-	return nil
+	return c.relearnSecrets(ctx, db)
 }
 
 func readSummary(ctx context.Context, db *sqlx.DB) (s summary, err error) {

@@ -13,6 +13,7 @@ import (
 // removeSecretValues empties the values of a Secret, or of the Secrets embedded in another object, and
 // replaces the credentials that it recognizes.
 func (c *Copy) removeSecretValues(o *object) error {
+	c.secrets.learn(o)
 	if o.gvk.GroupKind() == secretKind {
 		c.report.add("Left out", "the values of Secrets; --include-secret-values keeps them")
 		return o.emptySecret()
@@ -26,11 +27,22 @@ func (c *Copy) removeSecretValues(o *object) error {
 	if found {
 		c.report.add("Embedded Secrets left out; --include-secret-values keeps them", o.String())
 	}
-	if hidden := c.standIns.hide(o); !bytes.Equal(hidden, o.json) {
+	c.secrets.mu.RLock()
+	defer c.secrets.mu.RUnlock()
+	var known *redact.Known
+	if !c.Stopped.IsZero() { // the stored stand-ins are paired by position, which needs a single pass
+		known = &c.secrets.known
+	}
+	c.replaceJSON(o, c.standIns.hide(o, known))
+	return nil
+}
+
+// replaceJSON reports an object in which something was hidden.
+func (c *Copy) replaceJSON(o *object, hidden []byte) {
+	if !bytes.Equal(hidden, o.json) {
 		o.json = hidden
 		c.report.add("Passwords and tokens hidden; --include-secret-values keeps them", o.String())
 	}
-	return nil
 }
 
 // emptySecret keeps the keys of a Secret's data and annotations.

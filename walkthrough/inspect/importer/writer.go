@@ -51,6 +51,7 @@ func (w *writer) put(ctx context.Context, o *object) (bool, error) {
 		w.ledger.skip(scope{o.gvk.GroupKind(), o.namespace}, "its API version is not served")
 		return false, nil
 	}
+	w.hideCopies(o)
 	var e encoded
 	obj, err := w.decodeOrRepair(r, o)
 	if err == nil && w.uidRepair != nil {

@@ -1,6 +1,7 @@
 package redact
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -77,12 +78,14 @@ func (replace Replacer) literal(name, value string) string {
 // and JSON Web Tokens.
 func CredentialsInText(text string, replace Replacer) string { return replace.inText(text, nil) }
 
-// inText also replaces a file's settings, which are already found.
+// inText also replaces known values and a file's settings, which are already found.
 func (replace Replacer) inText(text string, found []span) string {
-	found = append(privateKeys(text), found...) // first, so that a key wins over a setting with its first line
+	found = append(found, privateKeys(text)...)
 	startsSetting := map[int]bool{}
 	for _, f := range found {
-		startsSetting[f.start] = true
+		if f.name != copyName { // a known value may be only the start of a credential
+			startsSetting[f.start] = true
+		}
 	}
 	add := func(name string, start, end int) {
 		if !startsSetting[start] { // a replacer must not get a part of the value too
@@ -113,7 +116,7 @@ func (replace Replacer) inText(text string, found []span) string {
 	if found == nil {
 		return text
 	}
-	slices.SortStableFunc(found, func(a, b span) int { return a.start - b.start })
+	slices.SortStableFunc(found, func(a, b span) int { return cmp.Or(a.start-b.start, b.end-a.end) })
 	var out strings.Builder
 	done := 0
 	for _, f := range found {
@@ -121,7 +124,11 @@ func (replace Replacer) inText(text string, found []span) string {
 		if start >= f.end {
 			continue
 		}
-		if with := replace.literal(f.name, text[start:f.end]); with != text[start:f.end] {
+		replacer := replace.literal
+		if f.name == copyName { // it is secret even if it looks like a variable or a path
+			replacer = replace
+		}
+		if with := replacer(f.name, text[start:f.end]); with != text[start:f.end] {
 			out.WriteString(text[done:start] + with)
 			done = f.end
 		}
@@ -168,7 +175,7 @@ func lastWord(text string) string {
 }
 
 // Credentials replaces the credentials in a decoded object, in the order of their paths, and reports whether that has
-// changed it. In variables and command lines, it also hides the values that are known.
+// changed it. In ConfigMaps, variables and command lines, it also hides the values that are known.
 func Credentials(object any, known *Known, replace Replacer) bool {
 	w := credentialWalker{known: known, replace: replace}
 	w.walk(object, "")
@@ -177,7 +184,12 @@ func Credentials(object any, known *Known, replace Replacer) bool {
 
 // CredentialsInJSON is Credentials for an encoded object. One without credentials keeps its exact bytes.
 func CredentialsInJSON(value []byte, replace Replacer) []byte {
-	w := credentialWalker{replace: replace}
+	return (*Known)(nil).CredentialsInJSON(value, replace)
+}
+
+// CredentialsInJSON also replaces the copies of known values.
+func (k *Known) CredentialsInJSON(value []byte, replace Replacer) []byte {
+	w := credentialWalker{known: k, replace: replace}
 	return []byte(w.text(string(value), "", ""))
 }
 
@@ -187,6 +199,7 @@ type credentialWalker struct {
 	replace Replacer
 	changes int
 	inFile  bool // in a JSON file of a ConfigMap, which need not follow the API's conventions
+	inCopy  bool // in JSON inside one of copyFields
 }
 
 // walk takes a value and the name of the field that holds it.
@@ -194,7 +207,7 @@ func (w *credentialWalker) walk(v any, parent string) {
 	switch v := v.(type) {
 	case map[string]any:
 		for _, field := range slices.Sorted(maps.Keys(v)) {
-			if number, ok := v[field].(json.Number); ok && w.inFile {
+			if number, ok := v[field].(json.Number); ok && (w.inFile || w.inCopy) {
 				w.number(v, field, number)
 				continue
 			}
@@ -253,13 +266,24 @@ func (w *credentialWalker) field(object map[string]any, field, parent string) st
 		return w.text(text, field, parent)
 	}
 	followsAPI := parent != "data" && !w.inFile
-	if followsAPI && referenceField().MatchString(field) && objectName().MatchString(text) {
-		return text
+	isReference := followsAPI && referenceField().MatchString(field) && objectName().MatchString(text) ||
+		w.inFile && namesSecret(field, text)
+	if !isReference {
+		if with := w.replace.literal(nameOf(object, field), text); with != text {
+			return with
+		}
 	}
-	if w.inFile && namesSecret(field, text) {
-		return text
+	if copies := w.copiesIn(text, parent); copies != nil {
+		return w.replace.inText(text, copies)
 	}
-	return w.replace.literal(nameOf(object, field), text)
+	return text
+}
+
+func (w *credentialWalker) copiesIn(text, parent string) []span {
+	if !w.inCopy && !slices.Contains(copyFields, parent) {
+		return nil
+	}
+	return w.known.copiesIn(text)
 }
 
 // binary replaces a file in base64 as a whole.
@@ -267,16 +291,22 @@ func (w *credentialWalker) binary(text string) string {
 	if isEncodedKey(text) {
 		return w.replace.encoded(PrivateKey, text)
 	}
+	if w.known.HasCopies() && w.known.copiesIn(decodeBase64(text)) != nil {
+		return w.replace.encoded(copyName, text)
+	}
 	return text
 }
 
 // number replaces a password that consists of digits.
 func (w *credentialWalker) number(object map[string]any, field string, number json.Number) {
 	name := nameOf(object, field)
-	if !IsCredentialName(name) {
-		return
+	with := number.String()
+	if w.inFile && IsCredentialName(name) {
+		with = w.replace.literal(name, with)
+	} else if w.known.copiesIn(with) != nil {
+		with = w.replace(copyName, with)
 	}
-	if with := w.replace.literal(name, number.String()); with != number.String() {
+	if with != number.String() {
 		object[field] = with
 		w.changes++
 	}
@@ -288,27 +318,27 @@ func (w *credentialWalker) text(text, field, parent string) string {
 		return w.replace.encoded(PrivateKey, text)
 	}
 	isFile := parent == "data"
-	if (strings.HasPrefix(text, "{") || isFile && startsJSON().MatchString(text)) && json.Valid([]byte(text)) {
+	copies := w.copiesIn(text, parent)
+	// A value that is JSON itself would not be found in the decoded strings.
+	copiesJSON := slices.ContainsFunc(copies, func(c span) bool { return startsJSON().MatchString(text[c.start:c.end]) })
+	looksLikeJSON := strings.HasPrefix(text, "{") || isFile && startsJSON().MatchString(text)
+	if looksLikeJSON && !copiesJSON && json.Valid([]byte(text)) {
 		var object any
 		decoder := json.NewDecoder(strings.NewReader(text))
 		decoder.UseNumber()
 		_ = decoder.Decode(&object) // cannot fail: the JSON is valid
-		before := w.changes
-		wasInFile := w.inFile
-		w.inFile = wasInFile || isFile
-		w.walk(object, "")
-		w.inFile = wasInFile
-		if w.changes == before {
+		inner := credentialWalker{known: w.known, replace: w.replace}
+		inner.inFile = w.inFile || isFile
+		inner.inCopy = w.inCopy || slices.Contains(copyFields, parent)
+		inner.walk(object, "")
+		if inner.changes == 0 {
 			return text
 		}
 		return string(encode(object))
 	}
-	if parent == "env" || parent == "command" || parent == "args" {
-		text = w.known.Text(text)
-	}
 	// A single line elsewhere is more often a message, such as "token: expired".
 	if isFile || strings.Contains(text, "\n") {
-		return w.replace.inText(text, settings(field, text))
+		return w.replace.inText(text, append(copies, settings(field, text)...))
 	}
-	return CredentialsInText(text, w.replace)
+	return w.replace.inText(text, copies)
 }

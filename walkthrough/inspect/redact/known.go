@@ -21,6 +21,8 @@ import (
 type Known struct {
 	values    textmask.Matcher
 	unchecked unchecked // see compacted.go
+
+	copies, names textmask.Matcher // see copies.go
 }
 
 // A Placeholder returns the text to put in place of a value, or "" to leave it visible. revision has the value.
@@ -46,6 +48,7 @@ func readKnown(ctx context.Context, db sqlx.QueryerContext, placeholder, forUnch
 	seen := map[string]bool{}
 	err := eachSecret(ctx, db, func(name, value string, revision int64) {
 		names = append(names, name)
+		k.AddSecret(name, value)
 		if seen[value] || textmask.IsOrdinary(name, strings.TrimSpace(value)) {
 			return
 		}
@@ -56,7 +59,7 @@ func readKnown(ctx context.Context, db sqlx.QueryerContext, placeholder, forUnch
 			}
 			seen[trimmed] = true
 			if with := placeholder(trimmed, revision); with != "" {
-				k.add(part, with)
+				addSpellings(&k.values, part, with)
 			}
 		}
 		seen[value] = true
@@ -73,10 +76,10 @@ func readKnown(ctx context.Context, db sqlx.QueryerContext, placeholder, forUnch
 	return k, k.keepNames(ctx, db, names)
 }
 
-// add also hides a password or key in the encodings that a Matcher does not decode.
-func (k *Known) add(value, with string) {
+// addSpellings also hides a password or key in the encodings that a Matcher does not decode.
+func addSpellings(m *textmask.Matcher, value, with string) {
 	const longestKey = 256 // a longer value is a file, whose lines are added by themselves
-	k.values.AddSecret(value, with)
+	m.AddSecret(value, with)
 	trimmed := []byte(strings.TrimSpace(value))
 	if len(trimmed) < textmask.ShortestSecret || len(trimmed) > longestKey {
 		return
@@ -84,7 +87,7 @@ func (k *Known) add(value, with string) {
 	for _, form := range []string{
 		fmt.Sprintf("%x", trimmed), fmt.Sprintf("%X", trimmed), base64.RawURLEncoding.EncodeToString(trimmed),
 	} {
-		k.values.Add(textmask.Entry{Value: form, With: with, InWords: true})
+		m.Add(textmask.Entry{Value: form, With: with, InWords: true})
 	}
 }
 
@@ -166,6 +169,7 @@ func (k *Known) keepNames(ctx context.Context, db sqlx.QueryerContext, names []s
 		return fmt.Errorf("read the names in pods: %w", err)
 	}
 	for _, name := range slices.Concat(names, inPods) {
+		k.AddName(name)
 		if len(k.values.Find(name)) > 0 {
 			k.values.Keep(name)
 		}

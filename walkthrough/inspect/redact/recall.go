@@ -101,6 +101,7 @@ func (r *Recollection) Extend(ctx context.Context, db sqlx.QueryerContext, known
 	}
 	for _, value := range r.values {
 		known.values.AddSecret(value, Hidden)
+		known.AddSecret("", value)
 	}
 	return known, known.keepNames(ctx, db, nil)
 }

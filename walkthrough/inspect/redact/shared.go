@@ -12,12 +12,12 @@ func isForSharing(ctx context.Context) bool {
 	return found
 }
 
-// SharedValue replaces the credentials in an encoded object, if the context comes from WithKnown.
+// SharedValue replaces the credentials and known values in an encoded object, if the context comes from WithKnown.
 func SharedValue(ctx context.Context, value []byte, replace Replacer) []byte {
 	if len(value) == 0 || !isForSharing(ctx) {
 		return value
 	}
-	return CredentialsInJSON(value, replace)
+	return KnownIn(ctx).CredentialsInJSON(value, replace)
 }
 
 // SharedText hides the known values and the credentials in a text, if the context comes from WithKnown.

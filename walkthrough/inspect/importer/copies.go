@@ -1,0 +1,131 @@
+package importer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/jmoiron/sqlx"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"kuberow/walkthrough/inspect/importer/dump"
+	"kuberow/walkthrough/inspect/redact"
+)
+
+// secretValues has the values of the source's Secrets, and the names that must stay visible. It is never stored.
+type secretValues struct {
+	mu    sync.RWMutex
+	known redact.Known
+}
+
+// learn takes an object whose values have not been removed yet.
+func (s *secretValues) learn(o *object) {
+	var secret struct {
+		Data       map[string][]byte
+		StringData map[string]string
+	}
+	if o.gvk.GroupKind() == secretKind {
+		_ = json.Unmarshal(o.json, &secret) // an entry that a dump has redacted does not stop the others
+	}
+	names := namesInPods(o.json)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, name := range append(names, o.namespace, o.name) {
+		s.known.AddName(name)
+	}
+	for key, value := range secret.Data {
+		s.known.AddSecret(key, string(value))
+	}
+	for key, value := range secret.StringData {
+		s.known.AddSecret(key, value)
+	}
+}
+
+// podNames has the fields of a pod's spec that the copy shows anyway.
+type podNames struct {
+	Containers, InitContainers []struct{ Name, Image string }
+
+	Template, JobTemplate *struct{ Spec podNames }
+}
+
+// namesInPods returns the names and images of the containers in a pod or workload.
+func namesInPods(text []byte) (names []string) {
+	if !bytes.Contains(text, []byte(`"containers"`)) {
+		return nil
+	}
+	next := &struct{ Spec podNames }{}
+	_ = json.Unmarshal(text, next) // a custom resource may use these fields for something else
+	for ; next != nil; next = cmp.Or(next.Spec.Template, next.Spec.JobTemplate) {
+		for _, container := range slices.Concat(next.Spec.Containers, next.Spec.InitContainers) {
+			names = append(names, container.Name, container.Image)
+		}
+	}
+	return names
+}
+
+// unpaired is the position of a value that has no stored stand-in.
+const unpaired = math.MaxInt
+
+// hideCopies runs just before an object is written, because its Secret or Service may come later in the input.
+func (c *Copy) hideCopies(o *object) {
+	c.secrets.mu.RLock()
+	defer c.secrets.mu.RUnlock()
+	if !c.secrets.known.HasCopies() || o.gvk.GroupKind() == secretKind {
+		return
+	}
+	c.replaceJSON(o, c.secrets.known.CredentialsInJSON(o.json, func(_, value string) string {
+		if standInNumber(value) > 0 { // from accept
+			return value
+		}
+		return c.standIns.of(value, o.uid, unpaired)
+	}))
+}
+
+// relearnSecrets reads the Secrets before a recording continues, because its watchers list in no particular order.
+func (c *Copy) relearnSecrets(ctx context.Context, db *sqlx.DB) error {
+	if c.options.Secrets {
+		return nil
+	}
+	if err := c.secrets.recallNames(ctx, db); err != nil {
+		return fmt.Errorf("read the names of objects: %w", err)
+	}
+	for _, f := range c.feeds {
+		if f.groupKind() != secretKind {
+			continue
+		}
+		secrets := *f // the watcher must still list them
+		err := c.options.Source.list(ctx, &secrets, func(raw dump.Object) error {
+			if o, err := parse(raw); err == nil {
+				c.secrets.learn(o)
+			}
+			return nil
+		})
+		if err != nil && !apierrors.IsForbidden(err) {
+			return fmt.Errorf("list %s in %s: %w", f, c.origin(), err)
+		}
+	}
+	return nil
+}
+
+func (s *secretValues) recallNames(ctx context.Context, db *sqlx.DB) error {
+	rows, err := db.QueryContext(ctx, `SELECT live.key, CAST(kv.value AS BLOB) FROM live JOIN kv USING (id)`)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var key string
+		var value []byte
+		if err := rows.Scan(&key, &value); err != nil {
+			return err
+		}
+		s.learn(&object{name: path.Base(key), json: value})
+	}
+	return rows.Err()
+}

@@ -1,0 +1,56 @@
+package importer
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+)
+
+func TestCopiesOfSecretsInADump(t *testing.T) {
+	const dump = `---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {copy: Quince7, host: "orders:5432", password: Quince7}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: b}, spec: {containers: [{name: c, image: redis, args: [redis, Quince7],
+  env: [{name: COPY, value: Medlar7}, {name: HOST, value: orders}]}]}}
+---
+{apiVersion: v1, kind: Secret, metadata: {name: s}, data: {a: UXVpbmNlNw==},
+  stringData: {b: Medlar7, host: orders, address: "orders:5432", kind: redis}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: orders}, spec: {ports: [{port: 5432}]}}
+`
+	imported, report := runImport(t, Options{Files: []string{"-"}, Stdin: strings.NewReader(dump)})
+	stored := serve(t, imported.options.DataDir).query(`SELECT value FROM kv`)
+	if strings.Contains(stored, "Quince") || strings.Contains(stored, "Medlar") {
+		t.Error("the copy has a Secret's value")
+	}
+	contains(t, stored, `{"copy":"hidden-1","host":"orders:5432","password":"hidden-1"}`, `["redis","hidden-1"]`,
+		`{"name":"HOST","value":"orders"}`)
+	contains(t, report, "Pod b")
+}
+
+func TestCopiesOfSecretsAcrossAStop(t *testing.T) {
+	const (
+		values = `SELECT concat_ws(' ', value ->> '$.data.a', value ->> '$.data.host', value ->> '$.data.password')
+			FROM kv WHERE key GLOB '/registry/configmaps/default/?' ORDER BY id`
+		first = "hidden-2 kubernetes hidden-1"
+	)
+	source := serve(t, t.TempDir())
+	put := func(kind, name, fields string) {
+		source.do("PATCH", "/api/v1/namespaces/default/"+strings.ToLower(kind)+"s/"+name,
+			fmt.Sprintf(`{apiVersion: v1, kind: %s, metadata: {name: %s}, %s}`, kind, name, fields))
+	}
+	put("Secret", "s", `stringData: {a: Quince7, b: Damson7, host: kubernetes}`)
+	put("ConfigMap", "m", `data: {a: Quince7, host: kubernetes, password: medlar}`)
+	imported, _ := runImport(t, Options{Source: source.source()})
+	c := serve(t, imported.options.DataDir)
+	if got := c.query(values); got != first {
+		t.Fatalf("got %q", got)
+	}
+	resumed, err := Reopen(t.Context(), Options{Source: source.source(), DataDir: c.DataDir(), Log: io.Discard})
+	must(t, err)
+	defer record(t, resumed, c)()
+	c.await(`SELECT ended IS NULL FROM import_gaps WHERE resource = '*'`, "0")
+	put("ConfigMap", "p", `data: {a: Damson7}`)
+	c.await(values, first+",hidden-3")
+}
