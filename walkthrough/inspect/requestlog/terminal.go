@@ -148,7 +148,8 @@ func (t *Terminal) settled(origin int64) (summary string, err error) {
 		case <-time.After(pause):
 		}
 		before = now
-		if err := t.cluster.Database().GetContext(t.ctx, &now, `SELECT count(*) FROM request WHERE origin = ?`, origin); err != nil {
+		const newest = `SELECT coalesce(max(revision), 0) FROM request WHERE origin = ?` // a count would read every row
+		if err := t.cluster.Database().GetContext(t.ctx, &now, newest, origin); err != nil {
 			return "", err
 		}
 	}
