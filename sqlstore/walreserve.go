@@ -9,6 +9,9 @@ import (
 // syncing overwritten blocks. The WAL is empty after every pause, so most bursts of writes would pay that for each
 // commit. The store therefore extends the WAL with zeros, ahead of the commits. SQLite ignores them, because a WAL ends
 // at its first invalid frame. fallocate would not help: the first write to such a block also changes metadata.
+//
+// The commit after an extension also syncs the zeros, which shows in the p99 latency. Smaller extensions avoid that,
+// but lose most of the throughput that the reserve gains.
 
 const (
 	walFrameBytes = 24 + 4096 // a frame's header and page
