@@ -43,6 +43,9 @@ func runsScript(config kubelet.ContainerConfig) bool {
 	if strings.Contains(program, "/") && !path.IsAbs(program) {
 		program = path.Join("/", config.Container.WorkingDir, program)
 	}
+	if len(config.Command) == 0 && path.Ext(program) == ".conf" { // Redis's entrypoint passes it to the server
+		return false
+	}
 	holdsProgram := func(m kubelet.Mount) bool { return path.IsAbs(program) && vfs.Within(program, path.Clean(m.Path)) }
 	return slices.ContainsFunc(words[:len(words)-1], namesShell) || slices.ContainsFunc(config.Mounts, holdsProgram)
 }

@@ -99,3 +99,12 @@ func TestRedisExitsIfItsKeysWereNotStored(t *testing.T) {
 		}
 	}
 }
+
+func TestAConfigurationFileIsNotAScript(t *testing.T) {
+	for argument, want := range map[string]bool{"/config/redis.conf": false, "/config/start": true} {
+		config := kubelet.ContainerConfig{Args: []string{argument}, Mounts: []kubelet.Mount{{Path: "/config"}}}
+		if got := runsScript(config); got != want {
+			t.Errorf("%s: got %v, want %v", argument, got, want)
+		}
+	}
+}
