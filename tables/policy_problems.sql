@@ -110,5 +110,5 @@ WHERE (key GLOB '/registry/networkpolicies/*' OR key GLOB '/registry/poddisrupti
   AND NOT EXISTS (SELECT * FROM top_workloads AS w
     WHERE w.key IN {{workloads s.namespace}}
       AND {{selects selector -> '$.matchLabels'; w.json; w.template}})
-  AND (SELECT {{waited created}} FROM all_objects WHERE key = s.key) > 1
+  AND (SELECT {{applied created}} FROM all_objects WHERE key = s.key)
   AND {{complete 'Pod'; namespace}} AND {{complete 'Deployment.apps'; namespace}};

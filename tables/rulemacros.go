@@ -11,6 +11,11 @@ var ruleMacros = map[string]macro{
 	// {{waited TIMESTAMP}}: the seconds from then until the cluster was last observed.
 	"waited": {1, "((SELECT now FROM observed_clock) - {{seconds %1}})"},
 
+	// {{applied TIMESTAMP}}: whether the command that created an object then has had time to create the others.
+	// The clock of an imported dump stops at its newest object, which would otherwise never qualify.
+	"applied": {1, `({{waited %1}} > 1
+    OR EXISTS (SELECT * FROM clock_pin, live WHERE live.key = '/kuberow/import/completed'))`},
+
 	// {{complete KIND; NAMESPACE}}: like known, but it expands known_scopes once instead of three times.
 	"complete": {2, `EXISTS (SELECT * FROM json_each(json_array('*', %1 || '/*', %1 || '/' || %2)) AS s_
     WHERE s_.value IN known_scopes)`},

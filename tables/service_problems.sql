@@ -53,7 +53,7 @@ SELECT 'selector' AS rule, s.key, 'no endpoints' AS symptom,
 FROM service_workloads AS s
 WHERE workload IS NULL AND json -> '$.metadata.ownerReferences' IS NULL
   AND NOT EXISTS (SELECT * FROM selector_matches AS m WHERE m.key = s.key)
-  AND {{waited json ->> '$.metadata.creationTimestamp'}} > 1 AND {{complete 'Deployment.apps'; namespace}}
+  AND {{applied json ->> '$.metadata.creationTimestamp'}} AND {{complete 'Deployment.apps'; namespace}}
 
 UNION ALL
 -- Scaling to zero is a problem only while something uses the Service.

@@ -2,8 +2,12 @@ package importer
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"kuberow/server/datadir"
+	"kuberow/walkthrough/inspect/diagnose"
 )
 
 func web(kind, name string) string {
@@ -53,5 +57,24 @@ func TestClaimInUseShowsThatAListIsPartial(t *testing.T) {
 
 		imported, _ = runImport(t, Options{Files: saved(t, list), Filter: Filter{Exclude: []string{"pvc"}}})
 		expectRows(t, imported, knownScopes, "Pod/a,Secret/a")
+	}
+}
+
+// The newest object sets the clock of an import, so it never gets older.
+func TestTheNewestObjectOfADumpIsDiagnosed(t *testing.T) {
+	const service = `{"apiVersion":"v1","kind":"Service",
+		"metadata":{"namespace":"a","name":"lost","creationTimestamp":"2026-05-01T12:00:00Z"},
+		"spec":{"selector":{"app":"lost"},"ports":[{"port":80}]}}`
+	const deployment = `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"namespace":"a","name":"web"}}`
+	const node = `{"apiVersion":"v1","kind":"Node","metadata":{"name":"n"},
+		"status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"2026-05-01T11:59:00Z"}]}}`
+	imported, _ := runImport(t, Options{Files: saved(t, listOf("", node, service, deployment, bare("Pod", "a", "p")))})
+	db, err := datadir.OpenToRead(imported.options.DataDir)
+	must(t, err)
+	defer func() { must(t, db.Close()) }()
+	report, err := diagnose.Run(t.Context(), db, diagnose.Options{})
+	must(t, err)
+	if !slices.ContainsFunc(report.Findings, func(f diagnose.Finding) bool { return f.Rule == "selector" }) {
+		t.Errorf("the Service is not among %+v", report.Findings)
 	}
 }
