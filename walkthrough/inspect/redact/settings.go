@@ -21,7 +21,9 @@ var (
 	lineSetting = lazyregexp.New(`^([\s#;-]*)` + settingName + `([ \t]*[:=][ \t]*)`)
 	// flowSetting matches a setting of JSON, or of YAML in braces.
 	flowSetting = lazyregexp.New(`[{,]\s*` + settingName + `\s*:\s*(?:` + quotedValue + `|([^\s,{}\[\]"'][^,{}\]]*))`)
-	quotedStart = lazyregexp.New(`^(?:` + quotedValue + `)`)
+	// redisSetting matches up to the value. Other files without a separator have names such as nginx's proxy_pass.
+	redisSetting = lazyregexp.New(`^[\s#]*(requirepass|masterauth)[ \t]+`)
+	quotedStart  = lazyregexp.New(`^(?:` + quotedValue + `)`)
 	// yamlProperties matches the anchor and tag before a value.
 	yamlProperties = lazyregexp.New(`^(?:(?:&[\w-]+|!![a-z]+)(?:\s+|$))*`)
 	yamlComment    = lazyregexp.New(`(?:^|\s)#`)
@@ -51,7 +53,7 @@ type settingScanner struct {
 	found         []span
 }
 
-// settings returns the values with a credential's name in a YAML, JSON, properties, INI or TOML file.
+// settings returns the values with a credential's name in a YAML, JSON, properties, INI, TOML or Redis file.
 func settings(file, text string) []span {
 	s := settingScanner{text: text, hasLineValues: slices.Contains(lineValueExtensions, path.Ext(file))}
 	start := 0
@@ -74,6 +76,11 @@ func (s *settingScanner) scanLine(start int, line string, next int) {
 			s.addAssigned(name, separator, start+at[1], value)
 		default:
 			s.addYAML(name, start+at[1], value, next, at[3])
+		}
+	} else if match := redisSetting().FindStringSubmatch(line); match != nil {
+		from := len(match[0])
+		if !s.addQuoted(match[1], start+from, line[from:]) {
+			s.add(match[1], start+from, line[from:])
 		}
 	}
 	if !strings.Contains(line, "{") && !strings.HasPrefix(strings.TrimSpace(line), `"`) {

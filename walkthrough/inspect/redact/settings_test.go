@@ -31,6 +31,9 @@ var settingsByFile = map[string][]string{
 	"app.properties": {
 		"db.password=§", "db.password = §", "db.password:§", "db.password: §", "db.user = app", "use.token = off",
 	},
+	"redis.conf": {
+		"requirepass §", `masterauth "§"`, "# requirepass §", "port 6379", "proxy_pass http://web;", "requirepass ${P}",
+	},
 	"my.ini": {"[client]\npassword = §\n  user = app", `secret_key = "§"`, "; passwd = §", "password =", "pwd = /app"},
 	"run.sh": {`echo "Enter password: $P"`, "PGPASSWORD=$P psql -h db", `token = os.environ["TOKEN"]`},
 }
@@ -55,7 +58,7 @@ func TestCredentialsInConfigurationFiles(t *testing.T) {
 		value := fmt.Sprintf("%s%d", pick(random, "", "quince", "Qu!n#", "two words ", "a;b&c=", "é:"), random.Uint32())
 		wantFile(t, file, strings.ReplaceAll(text, "§", value), strings.ReplaceAll(text, "§", redact.Hidden))
 	}
-	for _, file := range []string{"app.yaml", "app.properties", "my.ini", "run.sh"} {
+	for _, file := range []string{"app.yaml", "app.properties", "redis.conf", "my.ini", "run.sh"} {
 		parts := settingsByFile[file]
 		for _, part := range parts {
 			check(file, part)
