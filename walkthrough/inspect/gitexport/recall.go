@@ -54,6 +54,10 @@ func (e *exporter) recallFile(top *object.Tree, r row) error {
 		return err
 	}
 	e.recalled.Compare(e.known, r.Key, shown, r.Value)
+	if current, err = asJSON(string(current)); err != nil {
+		return err
+	}
+	e.recalled.CompareCopies(shown, current)
 	return nil
 }
 

@@ -109,3 +109,30 @@ func TestCompactionChangesNoMessageOfAContinuedExport(t *testing.T) {
 		t.Errorf("a harmless message is hidden: %q", files)
 	}
 }
+
+func TestContinuedExportKeepsCopiesHidden(t *testing.T) {
+	for name, text := range map[string]string{
+		"alone":     password,
+		"in a file": "user app\nlogin " + password + "\n",
+		"in JSON":   `{"login": "` + password + `", "port": 1}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSource(t, 1)
+			dir := t.TempDir()
+			s.put("secrets", "default", "s", map[string][]byte{"password": []byte(password)})
+			s.put("configmaps", "default", "a", map[string]string{"copy": text, "color": "dark-blue"})
+			s.export(dir)
+			s.forgetSecret()
+			for _, color := range []string{"light-blue", "dark-green"} {
+				s.put("configmaps", "default", "a", map[string]string{"copy": text, "color": color})
+				s.export(dir)
+				if got := contents(t, dir)["default/configmaps/a.yaml"]; !strings.Contains(got, color) {
+					t.Errorf("want %q in:\n%s", color, got)
+				}
+			}
+			if log := runGit(t, dir, "log", "-p"); strings.Contains(log, password) {
+				t.Errorf("git log has the password:\n%s", log)
+			}
+		})
+	}
+}

@@ -1,10 +1,11 @@
 package redact
 
-// Compaction removes a deleted Secret, but not the messages that quote it. A Git export that continues afterwards must
-// still hide them. It stores no values, so it compares its earlier files with the stored objects instead.
+// Compaction removes a deleted Secret, but not the messages that quote it or its copies. A Git export that continues
+// afterwards must still hide them. It stores no values, so it compares its earlier files with the stored objects.
 
 import (
 	"context"
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strconv"
@@ -18,6 +19,7 @@ import (
 // A Recollection is what earlier output shows about the values that were hidden in it. The zero value is empty.
 type Recollection struct {
 	values []string
+	copies []string // are hidden only in copyFields
 	// opaque has the fields that had a value which cannot be told any more, by the object's key.
 	opaque map[string][]string
 }
@@ -64,6 +66,48 @@ func (r *Recollection) note(known *Known, key, field, shown string, stored []str
 	r.opaque[key] = append(r.opaque[key], field)
 }
 
+// CompareCopies notes the copies of values that shown hides, and that current would reveal.
+// Both are redacted versions of one object, as JSON.
+func (r *Recollection) CompareCopies(shown, current []byte) {
+	before := copyTexts(shown)
+	for place, text := range copyTexts(current) {
+		if strings.Count(text, Hidden) >= strings.Count(before[place], Hidden) {
+			continue
+		}
+		values := hiddenIn(before[place], text)
+		if values == nil { // the text has changed too, so any part may be the value
+			values = []string{text}
+		}
+		r.copies = append(r.copies, values...)
+	}
+}
+
+// copyTexts returns the strings in an object's copyFields, by their paths.
+func copyTexts(value []byte) map[string]string {
+	texts := map[string]string{}
+	var walk func(v any, place, field, parent string)
+	walk = func(v any, place, field, parent string) {
+		switch v := v.(type) {
+		case map[string]any:
+			for name, inner := range v {
+				walk(inner, place+"/"+name, name, field)
+			}
+		case []any:
+			for i, item := range v {
+				walk(item, place+"/"+strconv.Itoa(i), field, field)
+			}
+		case string:
+			if slices.Contains(copyFields, parent) {
+				texts[place] = v
+			}
+		}
+	}
+	var object any
+	_ = json.Unmarshal(value, &object) // other text has no fields
+	walk(object, "", "", "")
+	return texts
+}
+
 // hiddenIn returns the parts of plain that shown has placeholders for, or nil if the texts differ otherwise.
 func hiddenIn(shown, plain string) []string {
 	value := `(.{` + strconv.Itoa(textmask.ShortestSecret) + `,}?)`
@@ -93,7 +137,7 @@ func (r *Recollection) Messages(known *Known, key string, value []byte) []byte {
 
 // Extend returns known with the recalled values, so that they are also hidden in other objects and later messages.
 func (r *Recollection) Extend(ctx context.Context, db sqlx.QueryerContext, known *Known) (*Known, error) {
-	if len(r.values) == 0 {
+	if len(r.values)+len(r.copies) == 0 {
 		return known, nil
 	}
 	if known == nil {
@@ -101,6 +145,8 @@ func (r *Recollection) Extend(ctx context.Context, db sqlx.QueryerContext, known
 	}
 	for _, value := range r.values {
 		known.values.AddSecret(value, Hidden)
+	}
+	for _, value := range slices.Concat(r.values, r.copies) {
 		known.AddSecret("", value)
 	}
 	return known, known.keepNames(ctx, db, nil)
