@@ -79,11 +79,11 @@ type unchecked struct {
 
 type suspectRow struct {
 	Key          string `db:"key"`
-	Created      int64  `db:"create_revision"`
-	Revision     int64  `db:"mod_revision"`
-	IsOld        bool   `db:"is_old"`
-	Value        []byte `db:"value"`
-	ByController bool   `db:"by_controller"`
+	Created      int64
+	Revision     int64 `db:"mod_revision"`
+	IsOld        bool
+	Value        []byte
+	ByController bool
 }
 
 // A suspectReader finds the messages that were written while a value that is now erased could still be read.
@@ -126,14 +126,15 @@ func (k *Known) readUnchecked(ctx context.Context, db sqlx.QueryerContext, place
 }
 
 func (r *suspectReader) read(ctx context.Context, db sqlx.QueryerContext, pods bool) error {
-	rows, err := db.QueryxContext(ctx, suspectRowsSQL, pods)
+	rows, err := db.QueryContext(ctx, suspectRowsSQL, pods)
 	if err != nil {
 		return err
 	}
 	defer rows.Close()
 	for rows.Next() {
 		var row suspectRow
-		if err := rows.StructScan(&row); err != nil {
+		err := rows.Scan(&row.Key, &row.Created, &row.Revision, &row.IsOld, &row.Value, &row.ByController)
+		if err != nil {
 			return fmt.Errorf("read an object: %w", err)
 		}
 		if pods && row.IsOld && r.usesErasedValue(row) {
