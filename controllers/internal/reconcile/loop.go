@@ -106,7 +106,7 @@ func (l *loop) run(ctx context.Context) {
 	l.created = map[Key]bool{}
 	for ctx.Err() == nil {
 		if l.stopped.Load() {
-			l.sleep(ctx, 0, false)
+			l.sleep(ctx, l.r.cfg.Clock.Now(), 0, false)
 			continue
 		}
 		began := l.r.cfg.Clock.Now()
@@ -118,22 +118,30 @@ func (l *loop) run(ctx context.Context) {
 		if worked && err == nil {
 			continue
 		}
+		from := l.r.cfg.Clock.Now()
 		wait, any := l.untilNext()
 		if err != nil {
 			wait, any = time.Second, true
 		}
-		l.sleep(ctx, wait, any)
+		l.sleep(ctx, from, wait, any)
 	}
 }
 
-// sleep waits for the bell, for at most d when limited.
-func (l *loop) sleep(ctx context.Context, d time.Duration, limited bool) {
+// maxSlip is how far the clock may move between computing a wait and starting its timer.
+const maxSlip = 100 * time.Millisecond
+
+// sleep waits for the bell, for at most d after from when limited.
+func (l *loop) sleep(ctx context.Context, from time.Time, d time.Duration, limited bool) {
 	if !limited {
 		d = time.Hour
 	}
 	t := l.r.cfg.Clock.NewTimer(max(d, 0))
 	defer t.Stop()
-	l.sleeps(d)
+	now := l.r.cfg.Clock.Now()
+	if now.Sub(from) > maxSlip { // the clock has jumped, so the timer would be late by that much
+		return
+	}
+	l.sleeps(now.Add(d))
 	defer l.wakes()
 	select {
 	case <-ctx.Done():

@@ -15,10 +15,10 @@ func (l *loop) turned(began time.Time) {
 	l.progress.mu.Unlock()
 }
 
-// sleeps notes that the loop has nothing to do for d.
-func (l *loop) sleeps(d time.Duration) {
+// sleeps notes that the loop has nothing to do until then.
+func (l *loop) sleeps(until time.Time) {
 	l.progress.mu.Lock()
-	l.progress.until = l.r.cfg.Clock.Now().Add(d)
+	l.progress.until = until
 	l.progress.mu.Unlock()
 	l.r.moved.ring()
 }

@@ -2,10 +2,13 @@ package reconcile_test
 
 import (
 	"context"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"kuberow/controllers/controllertest"
@@ -60,5 +63,45 @@ func TestTimeGoesOnWhenNothingIsLeftToDo(t *testing.T) {
 	<-ended
 	if beats != 61 || looks != 201 {
 		t.Errorf("%d beats and %d looks in ten minutes, want 61 and 201", beats, looks)
+	}
+}
+
+// jumpingClock advances once, between a loop's computation of its wait and the start of its timer.
+type jumpingClock struct {
+	*clocktesting.FakeClock
+	armed atomic.Bool
+}
+
+func (c *jumpingClock) NewTimer(d time.Duration) clock.Timer {
+	if d == 10*time.Second && c.armed.Swap(false) {
+		c.Step(3 * time.Second)
+	}
+	return c.FakeClock.NewTimer(d)
+}
+
+func TestAJumpOfTheClockDelaysNoController(t *testing.T) {
+	e := controllertest.New(t)
+	began := time.Date(2028, 2, 29, 23, 0, 0, 0, time.UTC)
+	jumping := &jumpingClock{FakeClock: clocktesting.NewFakeClock(began)}
+	idle := func(reconcile.View, []reconcile.Key) (out reconcile.Outcome) { return out }
+	runner, err := reconcile.NewRunner(reconcile.Config{
+		Store: e.Store, Client: e.REST.Client(), Registry: e.Registry, Cluster: e.Cluster,
+		Clock: jumping, Logger: controllertest.Quiet(),
+		Controllers: []reconcile.Controller{{Name: "heart", Every: 10 * time.Second, Step: idle}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var running sync.WaitGroup
+	running.Go(func() { _ = runner.Run(t.Context()) })
+	t.Cleanup(running.Wait)
+	if _, err := runner.Quiet(t.Context(), time.Minute); err != nil {
+		t.Fatal(err)
+	}
+	jumping.armed.Store(true)
+	jumping.Step(10 * time.Second)
+	next, err := runner.Quiet(t.Context(), time.Minute)
+	if got := next.Sub(began); err != nil || got != 20*time.Second {
+		t.Errorf("the next step is due after %s, want 20s: %v", got, err)
 	}
 }
