@@ -19,6 +19,9 @@ func (p *pod) reportUnexpectedPort() {
 	for _, l := range p.host.Listeners() {
 		port := l.Addr.Port()
 		for c := range p.running {
+			if c.image.Description != nil { // a lab states its ports, so nothing about them is a guess
+				continue
+			}
 			if c.processes != l.Owner().Container || netmodel.IsLoopback(l.Addr.Addr()) || mayListen(c.spec(), port) {
 				continue
 			}
