@@ -79,9 +79,12 @@ func TestNginxReadsMountedConfigurations(t *testing.T) {
 		},
 
 		"misspelled directive": {
-			mount: site("server { location ~ a {} retrun 404; }"), want: `exit: nginx: [emerg] unknown directive "retrun"`,
+			mount: site("server { expires 1h; retrun 404; }"), want: `exit: nginx: [emerg] unknown directive "retrun"`,
 		},
 
+		"module's directive": {
+			mount: main("load_module a.so; brotli on; " + ownConfig), want: `event: The nginx directive "load_module"`,
+		},
 		"similar directive": {mount: site("http2 on;"), want: `event: The nginx directive "http2"`},
 		"other directive": {
 			mount: site("server {\nrewrite ^ /a; }"),

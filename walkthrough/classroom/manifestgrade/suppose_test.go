@@ -69,7 +69,8 @@ criteria:
 	}
 	expectGrades(t, l, map[string]gradeCase{
 		"known directive":   {nginx("listen"), "++-", ""},
-		"unknown directive": {nginx("lisen"), "++?-", "starts, since"},
+		"unknown directive": {nginx("expires"), "++?-", "starts, since"},
+		"invalid directive": {nginx("lisen"), "+--", `unknown directive "lisen"`},
 		"placeholder":       {tree{"a.yaml": workloadOf("Deployment", "image: ada/shop")}, "++-", ""},
 		"unknown program":   {tree{"a.yaml": workloadOf("Pod", "image: python, command: [python, a.py]")}, "++-", ""},
 		"standalone task":   {tree{"a.yaml": workloadOf("Task", "image: ada/backup")}, "++-?", "completes, since"},

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"unicode"
 
-	"kuberow/controllers/kubelet/simulated/internal/spelling"
 	"kuberow/internal/model/imagemodel"
 )
 
@@ -85,8 +84,29 @@ func nearMiss(word string, candidates ...string) string {
 	if slices.Contains(candidates, strings.TrimRight(word, "0123456789")) || slices.Contains(lookalikes, word) {
 		return ""
 	}
-	if i := slices.IndexFunc(candidates, func(c string) bool { return spelling.OneEditApart(word, c) }); i >= 0 {
+	if i := slices.IndexFunc(candidates, func(c string) bool { return oneEditApart(word, c) }); i >= 0 {
 		return candidates[i]
 	}
 	return ""
+}
+
+// oneEditApart reports whether one added, dropped or changed character, or one swap of neighbors, turns a into b.
+func oneEditApart(a, b string) bool {
+	for a != "" && b != "" && a[0] == b[0] {
+		a = a[1:]
+		b = b[1:]
+	}
+	if len(a) < len(b) {
+		a, b = b, a
+	}
+	switch {
+	case a == "": // equal
+		return false
+	case len(a) > len(b): // added or dropped
+		return a[1:] == b
+	case a[1:] == b[1:]: // changed
+		return true
+	}
+	swapped := a[0] == b[1] && a[1] == b[0]
+	return swapped && a[2:] == b[2:]
 }

@@ -43,16 +43,19 @@ location /missing { return 404 gone; }
 )
 
 // nginxFragments fill the placeholders of a template: <name> is one of them, and <name+> is up to three lines.
+// In a regular expression, ¦ stands for |.
 var nginxFragments = map[string]string{
 	"http":   `<shared>|<shared>|<tuning>|types { text/x-a txt; text/x-b js HTML; }`,
 	"server": `<shared>|<shared>|<names>|<tuning>|<rare>`,
 	"rare":   `<try>|<return>|<unknown>|<tuning>|<tuning>|<tuning>|<tuning>|<tuning>`,
 	"names":  `server_name <name>;|server_name <name> <name>;`,
 	"name":   `a.test|b.test|A.Test|*.test|*.a.test|www.*|www.a.*|_|""|localhost`,
-	"match":  `<prefix>|<prefix>|<prefix>|= <prefix>|=<prefix>|^~ <prefix>|"<prefix>"`,
+	"match":  `<prefix>|<prefix>|<prefix>|= <prefix>|=<prefix>|^~ <prefix>|"<prefix>"|~ <regexp>|~* <regexp>|~\.js$`,
+	"regexp": `\.txt$|^/api|/$|^/docs/.+\.(txt¦css)$|"^/[a-d]\w{2,3}/?$"|^/(?:api¦docs)(/¦$)|/\.|[^/]+\.html?|A|v\d`,
 	"prefix": `/|/|/|/api|/api/|/docs|/docs/|/docs/api/|/a.txt|/a|/index.html|/404.html`,
 	"action": `root <dir>;|alias <dir>;|alias <dir>; <try>|alias DIR/www/a.txt;|<try>|<try>|<return>|<proxy>|<proxy>|` +
 		`<proxy> <try>|autoindex on;|autoindex on; index none;`,
+	"whole":  `root <dir>;|<try>|<return>|proxy_pass http://<host>;`,
 	"shared": `index <index>;|index <index> <index>;|<header>|<header>|<error>|<setting>|<forward>`,
 	"setting": `autoindex on;|autoindex off;|default_type text/x-c;|charset utf-8;|server_tokens off;|` +
 		`client_max_body_size 4;|proxy_redirect off;`,
@@ -75,7 +78,8 @@ var nginxFragments = map[string]string{
 	"host":  `BACKEND|BACKEND|BACKEND|group|CLOSED`,
 	"forward": `proxy_set_header Host $host;|proxy_set_header X-Test <value>;|proxy_set_header X-Test "";|` +
 		`proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;`,
-	"unknown": `rewrite ^/a /docs/ last;|expires 1h;|location ~ \.txt$ { return 403; }|if ($args) { return 410; }`,
+	"unknown": `rewrite ^/a /docs/ last;|expires 1h;|location ~ a(?!p) { return 403; }|if ($args) { return 410; }|` +
+		`retrun 404;|document_root DIR;`,
 	"tuning": `sendfile on;|tcp_nopush on;|tcp_nodelay off;|keepalive_timeout 65;|gzip on;|gzip_types text/css;|` +
 		`log_not_found off;|access_log RUN/access.log;|error_log RUN/error.log warn;|# a comment; {|` +
 		`proxy_http_version 1.1;|proxy_read_timeout 90s;|proxy_buffering off;`,
@@ -120,7 +124,11 @@ func generateNginxCase(seed uint64) nginxCase {
 			match := fill("<match>")
 			if prefix := strings.Trim(match, `^~" `); !slices.Contains(prefixes, prefix) {
 				prefixes = append(prefixes, prefix)
-				body += "location " + match + fill(" {\n<action>\n<shared+>}\n")
+				action := "<action>"
+				if strings.HasPrefix(match, "~") && random.IntN(5) > 0 { // an alias or a proxy's path ends the case
+					action = "<whole>"
+				}
+				body += "location " + strings.ReplaceAll(match, "¦", "|") + fill(" {\n"+action+"\n<shared+>}\n")
 			}
 		}
 		if random.IntN(12) == 0 {

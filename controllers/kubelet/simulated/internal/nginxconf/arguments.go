@@ -22,7 +22,7 @@ func (l *loader) interpret(d *Directive, b *Block, in level) error {
 	case "proxy_pass":
 		return l.addProxy(d)
 	case "root", "alias":
-		return checkRoot(d, b)
+		return l.checkRoot(d, b)
 	case "return":
 		return l.checkReturn(d)
 	case "add_header", "proxy_set_header":
@@ -47,13 +47,16 @@ func (l *loader) interpret(d *Directive, b *Block, in level) error {
 	return nil
 }
 
-func checkRoot(d *Directive, b *Block) error {
+func (l *loader) checkRoot(d *Directive, b *Block) error {
 	earlier := "root"
 	if d.Name == earlier {
 		earlier = "alias"
 	}
 	if b.Own(earlier) != nil {
 		return errorAt(d, "%q directive is duplicate, %q directive was specified earlier", d.Name, earlier)
+	}
+	if d.Name == "alias" && l.location.pattern != nil { // it then replaces the whole URI
+		return unsupportedForm(d)
 	}
 	return nil
 }

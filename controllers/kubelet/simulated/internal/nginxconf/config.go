@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"path"
+	"regexp"
 	"strings"
 )
 
@@ -32,8 +33,9 @@ type Config struct {
 type Server struct {
 	*Block
 	Listen    []Listen
-	Names     []string // in lowercase; "" if the block names none
-	Locations []*Location
+	Names     []string    // in lowercase; "" if the block names none
+	Locations []*Location // prefix and exact
+	Patterns  []*Location // with a regular expression, in order
 }
 
 // Listen is an address of a server.
@@ -42,14 +44,16 @@ type Listen struct {
 	Default bool
 }
 
-// Location is a prefix or exact location.
+// Location is a location block.
 type Location struct {
 	*Block
 	Path  string
 	Exact bool
 	Proxy *Proxy // nil without proxy_pass
 
-	at *Directive
+	pattern       *regexp.Regexp // set if Path is a regular expression
+	skipsPatterns bool           // ^~
+	at            *Directive
 }
 
 // Proxy is the target of proxy_pass.

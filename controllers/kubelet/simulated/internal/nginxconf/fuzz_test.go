@@ -80,7 +80,7 @@ func checkConfig(t *testing.T, c *Config, options Options) {
 	}
 	for _, s := range c.Servers {
 		for _, l := range s.Locations {
-			if found, redirect := s.FindLocation(l.Path); found == nil || found.Path != l.Path || redirect {
+			if found, redirect := s.findByPath(l.Path); found == nil || found.Path != l.Path || redirect {
 				t.Errorf("the location %q does not match its own path", l.Path)
 			}
 			if l.Size("client_max_body_size", "1m") < 0 || l.Duration("proxy_read_timeout", 0) < 0 {

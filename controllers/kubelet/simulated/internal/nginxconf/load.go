@@ -47,6 +47,7 @@ type loader struct {
 	source      strings.Builder
 	depth       int
 	unsupported *UnsupportedError // the first
+	hasModules  bool              // a loaded module may define any directive
 
 	// These are the blocks that are being read.
 	server   *Server
@@ -195,11 +196,8 @@ func (l *loader) accept(d *Directive, opens bool, b *Block, in level) (*Block, l
 		table = upstreamRules
 	}
 	r, found := table[d.Name]
-	if !found && isMisspelled(d.Name) {
-		return nil, 0, errorAt(d, "unknown directive %q", d.Name)
-	}
 	if !found {
-		return nil, 0, unsupportedAt(d, fmt.Sprintf("the nginx directive %.40q", d.Name))
+		return nil, 0, l.withoutRule(d)
 	}
 	if err := r.check(d, opens, b, in); err != nil {
 		return nil, 0, err

@@ -52,6 +52,10 @@ func (l *loader) addProxy(d *Directive) error {
 	if parts == nil {
 		return unsupportedForm(d)
 	}
+	if parts[3] != "" && l.location.pattern != nil {
+		return errorAt(d, `"proxy_pass" cannot have URI part in location given by regular expression, `+
+			`or inside named location, or inside "if" statement, or inside "limit_except" block`)
+	}
 	u, err := newUpstream(d, parts[1], parts[2])
 	p := &Proxy{URL: d.Args[0], Host: u.Host, Path: parts[3], Upstreams: []Upstream{u}}
 	if u.Port != 0 && u.Port != 80 {

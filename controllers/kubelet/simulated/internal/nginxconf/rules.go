@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 
-	"kuberow/controllers/kubelet/simulated/internal/spelling"
 	"kuberow/internal/base/lazyregexp"
 )
 
@@ -153,18 +152,6 @@ var upstreamRules = map[string]rule{
 		in: inUpstream, min: 1, max: many, repeats: true,
 		form: `.*(\n(max_fails=\d{1,4}|fail_timeout=\d{1,4}s?))*`,
 	},
-}
-
-// isMisspelled reports whether a name is one edit from a directive.
-// Short names do not count, because nginx has neighbors such as http2.
-func isMisspelled(name string) bool {
-	const minLength = 5
-	for known := range rules {
-		if len(known) >= minLength && spelling.OneEditApart(name, known) {
-			return true
-		}
-	}
-	return false
 }
 
 // logLevels are in order of importance.

@@ -82,48 +82,6 @@ func (l *loader) closeServer() {
 	}
 }
 
-func (c *Config) checkLocations() error {
-	for _, s := range c.Servers {
-		seen := map[Location]bool{}
-		for _, location := range s.Locations {
-			key := Location{Path: location.Path, Exact: location.Exact}
-			if seen[key] {
-				return errorAt(location.at, "duplicate location %q", location.Path)
-			}
-			seen[key] = true
-		}
-	}
-	return nil
-}
-
-func (l *loader) openLocation(d *Directive, b *Block, in level) error {
-	location := &Location{Block: b, Path: d.Args[len(d.Args)-1], at: d}
-	switch modifier := d.Args[0]; {
-	case len(d.Args) == 1:
-		location.Path, location.Exact = strings.CutPrefix(location.Path, "=")
-	case modifier == "=":
-		location.Exact = true
-	case modifier == "~" || modifier == "~*":
-		return unsupportedForm(d)
-	case modifier != "^~": // which only keeps regular expressions from being tried
-		return errorAt(d, "invalid location modifier %q", modifier)
-	}
-	switch outer := l.location; {
-	case location.Path == "" || strings.ContainsAny(location.Path[:1], "~^@"):
-		return unsupportedForm(d)
-	case in != inLocation:
-	case outer.Exact:
-		return errorAt(d, "location %q cannot be inside the exact location %q", location.Path, outer.Path)
-	case !strings.HasPrefix(location.Path, outer.Path):
-		return errorAt(d, "location %q is outside location %q", location.Path, outer.Path)
-	default:
-		return unsupportedAt(d, "the nested nginx location")
-	}
-	l.location = location
-	l.server.Locations = append(l.server.Locations, location)
-	return nil
-}
-
 // listening returns the servers that name an address.
 func (c *Config) listening(addr netip.AddrPort) (servers []*Server) {
 	for _, s := range c.Servers {
@@ -192,27 +150,4 @@ func nameRank(name, host string) int {
 		return len(name)
 	}
 	return 0
-}
-
-// FindLocation returns the location for a URI, or nil. redirect is set if the URI lacks only the final slash of a
-// location with proxy_pass, which nginx then has the client add.
-func (s *Server) FindLocation(uri string) (best *Location, redirect bool) {
-	var withSlash *Location
-	for _, l := range s.Locations {
-		switch {
-		case l.Exact && l.Path == uri:
-			return l, false
-		case l.Path == uri+"/":
-			redirect = redirect || l.Proxy != nil
-			if withSlash == nil || l.Exact {
-				withSlash = l
-			}
-		case !l.Exact && strings.HasPrefix(uri, l.Path) && (best == nil || len(l.Path) > len(best.Path)):
-			best = l
-		}
-	}
-	if redirect && (best == nil || best.Path != uri) {
-		return withSlash, true
-	}
-	return best, false
 }
