@@ -38,14 +38,13 @@ func (replace Replacer) argument(previous, value string) string {
 	return replace.literal(lastWord(previous), value)
 }
 
-// lastOfCommand returns the argument that precedes a container's args.
-func lastOfCommand(container map[string]any) string {
-	command, _ := container["command"].([]any)
-	if len(command) == 0 {
+// textAt returns an item of a list, or "" if there is no such string.
+func textAt(items []any, i int) string {
+	if i < 0 || i >= len(items) {
 		return ""
 	}
-	last, _ := command[len(command)-1].(string)
-	return last
+	text, _ := items[i].(string)
+	return text
 }
 
 // flagValues returns the arguments that follow a credential's flag in a text.
@@ -79,19 +78,25 @@ func nextArgument(text string) (start, end int) {
 		return 0, 0
 	}
 	rest := text[len(gap[0]):]
-	at := assignedValue().FindStringSubmatchIndex(rest)
-	if at == nil || shellSyntax().MatchString(rest) {
-		return 0, 0
-	}
-	start = max(at[2], at[4], at[6]) // only one group has matched
-	value := rest[start:max(at[3], at[5], at[7])]
+	start, end = attachedValue(rest, gap[1] != "")
+	value := rest[start:end]
 	isQuoted := start > 0
-	if cut := strings.IndexAny(value, ",]"); cut >= 0 && gap[1] != "" && !isQuoted {
-		value = value[:cut]
-	}
 	if otherFlag().MatchString(value) || !isQuoted && slices.Contains(proseWords, value) {
 		return 0, 0
 	}
-	start += len(gap[0])
-	return start, start + len(value)
+	return len(gap[0]) + start, len(gap[0]) + end
+}
+
+// attachedValue returns the offsets of the value at the start of a text, without its quotes.
+func attachedValue(text string, inBrackets bool) (start, end int) {
+	at := assignedValue().FindStringSubmatchIndex(text)
+	if at == nil || shellSyntax().MatchString(text) {
+		return 0, 0
+	}
+	start = max(at[2], at[4], at[6]) // only one group has matched
+	end = max(at[3], at[5], at[7])
+	if cut := strings.IndexAny(text[:end], ",]"); cut >= 0 && inBrackets && start == 0 {
+		end = len(strings.TrimSuffix(text[:cut], "'"))
+	}
+	return start, end
 }

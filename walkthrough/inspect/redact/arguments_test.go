@@ -16,12 +16,20 @@ func TestCredentialsInTwoArguments(t *testing.T) {
 		`{"args":["sh","-c","redis-server --requirepass X; app --token 'X' --password \\\n  \"X\" -v"]}`,
 		`{"data":{"a.yaml":"args:\n- --password\n- X\n- '--token'\n- 'X'\nrun: [--token, X, \"--pass\", \"X\"]"}}`,
 		`{"data":{"a.yaml":"run: [app, --token, X]"},"status":{"message":"failed: app --password X"}}`,
+		`{"a":["mysqladmin","ping","-uroot","-pX"],"args":["-h","db","-a","X","ping"],"command":["/bin/redis-cli"]}`,
+		`{"args":["sh","-c","until mysql -h db -pX -e 'select 1'; do redis-cli -a X ping | mariadb-dump -p'X'; done"]}`,
+		`{"args":["/usr/bin/mysqldump \\\n  -u root \\\n  -p\"X\" shop\nkubectl exec db -- valkey-cli -a 'X'"]}`,
+		`{"data":{"a.yaml":"a: [mysql, -pX, shop]\nb: ['mysql', '-pX']\nc: [\"redis-cli\", \"-a\", \"X\"]"}}`,
+		`{"data":{"a.yaml":"a:\n- mysqladmin\n- ping\n- -pX\nb:\n- redis-cli\n- -a\n- X\nc: mysql"}}`,
 
 		`{"args":["--password-stdin","-v","--password-file","/path","--password","$(VAR)","--token","/run/token"]}`,
 		`{"args":["--password","-v","--no-password","shop","--use-token","true","password","shop","--token"]}`,
 		`{"args":["app --password-stdin -v --password-file /path --password $(VAR) --token \"$T\" --password -v"]}`,
 		`{"args":["app --password | tee; app --token \u003e out; app --password\nls; psql --no-password shop"]}`,
 		`{"status":{"message":"the --password flag is required; use --token to log in; a reset-password link"}}`,
+		`{"a":["mysql","-p","shop","-P3306","-p$(PASSWORD)"],"b":["mkdir","-pv","mysql"],"c":["redis-cli","-p6380"]}`,
+		`{"args":["mysql -p shop; mkdir -pv a; mysql -p$PASSWORD; mysql --port=1\nls -pa; docker run mysql -p3306:3306"]}`,
+		`{"args":["redis-cli ping && ls -a files; redis-cli -a \"$A\"; mysqld -plugin; kubectl patch sts/mysql -p{}"]}`,
 	} {
 		got := redact.CredentialsInJSON([]byte(strings.ReplaceAll(object, "X", "quince7")), redact.Hide)
 		if want := strings.ReplaceAll(object, "X", redact.Hidden); string(got) != want {

@@ -105,7 +105,7 @@ func (replace Replacer) inText(text string, found []span) string {
 	for _, at := range assignments(text) {
 		add(lastWord(text[:at.sign]), at.start, at.end)
 	}
-	for _, value := range flagValues(text) {
+	for _, value := range append(flagValues(text), clientPasswords(text)...) {
 		add(value.name, value.start, value.end)
 	}
 	if strings.Contains(text, "eyJ") {
@@ -212,7 +212,8 @@ func (w *credentialWalker) walk(v any, parent string) {
 				continue
 			}
 			if args, ok := v[field].([]any); ok && field == "args" {
-				w.list(args, field, lastOfCommand(v))
+				command, _ := v["command"].([]any)
+				w.list(args, field, command)
 				continue
 			}
 			text, isString := v[field].(string)
@@ -228,12 +229,14 @@ func (w *credentialWalker) walk(v any, parent string) {
 			}
 		}
 	case []any:
-		w.list(v, parent, "")
+		w.list(v, parent, nil)
 	}
 }
 
-// list also takes the argument that precedes the first item, if any.
-func (w *credentialWalker) list(items []any, parent, previous string) {
+// list also takes the command that precedes a container's args.
+func (w *credentialWalker) list(items []any, parent string, command []any) {
+	program := cmp.Or(textAt(command, 0), textAt(items, 0))
+	previous := textAt(command, len(command)-1)
 	for i, item := range items {
 		text, isString := item.(string)
 		if !isString {
@@ -242,6 +245,9 @@ func (w *credentialWalker) list(items []any, parent, previous string) {
 			continue
 		}
 		with := w.replace.argument(previous, text)
+		if with == text {
+			with = w.replace.clientArgument(program, previous, text)
+		}
 		if with == text {
 			with = w.text(text, "", parent)
 		}
