@@ -11,7 +11,7 @@ const saltRounds = 4096
 
 // SaltedSecret returns what a file with the salt has in place of a secret's unsalted placeholder.
 //
-// Whoever has a file can test guesses against its hashes, as a test does. A salt and PBKDF2 make that slow, and rule
+// Anyone with the file can test guesses against its hashes, as a test does. A salt and PBKDF2 make that slow, and rule
 // out precomputed tables.
 func SaltedSecret(salt, placeholder string) string {
 	key, _ := pbkdf2.Key(sha256.New, placeholder, []byte(salt), saltRounds, sha256.Size) // the length is valid
