@@ -46,9 +46,29 @@ func TestChangesPairListItems(t *testing.T) {
 		"removed": {`{"e":[{"ip":"a"},{"ip":"b"},{"ip":"c"}]}`, `{"e":[{"ip":"a"},{"ip":"c"}]}`, []string{"e[1].ip: b > "}},
 		"repeated": {
 			`{"e":[{"name":"a","v":1},{"name":"a","v":2}]}`, `{"e":[{"name":"a","v":2}]}`,
-			[]string{"e[0].v: 1 > 2", "e[1].name: a > ", "e[1].v: 2 > "},
+			[]string{"e[0].name: a > ", "e[0].v: 1 > "},
 		},
-		"keyless":    {`{"args":["a","b"]}`, `{"args":["b","a"]}`, []string{"args[0]: a > b", "args[1]: b > a"}},
+		"keyless": {
+			`{"args":["a","b"]}`, `{"args":["b","a"]}`,
+			[]string{"args[0]: (position 1) > (position 0)", "args[1]: (position 0) > (position 1)"},
+		},
+		"shifted":    {`{"c":["sleep","1000"]}`, `{"c":["env","sleep","1000"]}`, []string{"c[0]:  > env"}},
+		"to-equal":   {`["a","b"]`, `["b","b"]`, []string{"[0]: a > b"}},
+		"from-equal": {`["b","b"]`, `["a","b"]`, []string{"[0]: b > a"}},
+		"two-edits":  {`["a","b","a","b"]`, `["b","b","a","c"]`, []string{"[0]: a > b", "[3]: b > c"}},
+		"flags": {
+			`["-v","a","-v","b"]`, `["-v","b","-v","c"]`, []string{"[2]:  > -v", "[3]:  > c", "[1]: a > ", "[2]: -v > "},
+		},
+		"alternating": {`["a","b","a","b"]`, `["b","a","b","a"]`, []string{"[3]:  > a", "[0]: a > "}},
+		"types":       {`[1,"1",null]`, `[true,1,"1","null",null]`, []string{"[0]:  > 1", "[3]:  > null"}},
+		"passed": { // c keeps its index, so the order is known only if b has a row
+			`["a","b","c"]`, `["x","y","c","b","a"]`,
+			[]string{"[0]:  > x", "[1]:  > y", "[3]: (position 1) > (position 3)", "[4]: (position 0) > (position 4)"},
+		},
+		"ports": {
+			`[{"port":1},{"port":2,"to":3}]`, `[{"port":0},{"port":1},{"port":2,"to":4}]`,
+			[]string{"[0].port:  > 0", "[2].to: 3 > 4"},
+		},
 		"mixed":      {`{"t":[{"v":1}]}`, `{"t":[{"key":"k"},{"v":2}]}`, []string{"t[0].key:  > k", "t[1].v: 1 > 2"}},
 		"finalizers": {`{"finalizers":["a","b"]}`, `{"finalizers":["b"]}`, []string{"finalizers[0]: a > "}},
 	} {

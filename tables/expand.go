@@ -127,14 +127,19 @@ var macros = map[string]macro{
 	// concatenation makes text of the JSON, so that json_array quotes it.
 	"leaf": {2, "CASE WHEN %1 = 'null' THEN %1 WHEN %1 NOT IN ('object', 'array') THEN %2 WHEN %2 IN ('{}', '[]') THEN %2 || '' END"},
 
-	// {{sides}}: the old and the new value of a group in the view changes, which has at most one row for each.
-	"sides": {0, "max(x_type) AS x_type, max(x) AS x, max(y_type) AS y_type, max(y) AS y"},
+	// {{itemchange}}: a child in the view changes, for the list item that was x at index i and is y at index j.
+	"itemchange": {0, `json_array('[' || coalesce(j, i) || ']', 2 * j + 1,
+    x ->> '$[0]', x ->> '$[1]', y ->> '$[0]', y ->> '$[1]')`},
 
 	// {{mergekey}}: what identifies an item of the list p in the view changes, or NULL. See fielddiff.Key.
 	"mergekey": {0, `iif(item.type = 'object',
     (SELECT atom FROM json_each(item.value) WHERE key IN ('name', 'type', 'uid', 'ip', 'key') AND type = 'text'
       AND atom <> '' ORDER BY instr('name type uid ip key', key)),
     iif(item.type = 'text' AND p.field GLOB '*.finalizers', nullif(item.atom, ''), NULL))`},
+
+	// {{code TAPE; INDEX}} and {{twin TAPE; INDEX}}: the two numbers in a cell of a tape in the view changes.
+	"code": {2, "substr(%1, 14 * %2 + 1, 7)"},
+	"twin": {2, "(0 + substr(%1, 14 * %2 + 8, 7))"},
 
 	// {{tree VALUE}}: a value as json_tree takes it: text that is no JSON as a string, and nothing for bytes.
 	"tree": {1, "iif(json_valid(%1), %1, iif(typeof(%1) = 'text', json_quote(%1), NULL))"},
