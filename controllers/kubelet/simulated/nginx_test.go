@@ -85,6 +85,10 @@ func TestNginxReadsMountedConfigurations(t *testing.T) {
 		"module's directive": {
 			mount: main("load_module a.so; brotli on; " + ownConfig), want: `event: The nginx directive "load_module"`,
 		},
+		"misspelled in a block": {
+			mount: site("server { if ($args) { retrun 404; } }"), want: `exit: nginx: [emerg] unknown directive "retrun"`,
+		},
+		"table":             {mount: site("map $uri $a { default 0; /b 1; }"), want: `event: The nginx directive "map"`},
 		"similar directive": {mount: site("http2 on;"), want: `event: The nginx directive "http2"`},
 		"other directive": {
 			mount: site("server {\nrewrite ^ /a; }"),

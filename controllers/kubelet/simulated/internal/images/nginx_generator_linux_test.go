@@ -51,7 +51,7 @@ var nginxFragments = map[string]string{
 	"names":  `server_name <name>;|server_name <name> <name>;`,
 	"name":   `a.test|b.test|A.Test|*.test|*.a.test|www.*|www.a.*|_|""|localhost`,
 	"match":  `<prefix>|<prefix>|<prefix>|= <prefix>|=<prefix>|^~ <prefix>|"<prefix>"|~ <regexp>|~* <regexp>|~\.js$`,
-	"regexp": `\.txt$|^/api|/$|^/docs/.+\.(txt¦css)$|"^/[a-d]\w{2,3}/?$"|^/(?:api¦docs)(/¦$)|/\.|[^/]+\.html?|A|v\d`,
+	"regexp": `\.txt$|^/api|/$|^/docs/.+\.(txt¦css)$|"^/[a-d]\w{2,3}/?$"|^/(?:api¦docs)(/¦$)|/\.|[^/]+\.html?|A|^/a..$`,
 	"prefix": `/|/|/|/api|/api/|/docs|/docs/|/docs/api/|/a.txt|/a|/index.html|/404.html`,
 	"action": `root <dir>;|alias <dir>;|alias <dir>; <try>|alias DIR/www/a.txt;|<try>|<try>|<return>|<proxy>|<proxy>|` +
 		`<proxy> <try>|autoindex on;|autoindex on; index none;`,
@@ -79,7 +79,7 @@ var nginxFragments = map[string]string{
 	"forward": `proxy_set_header Host $host;|proxy_set_header X-Test <value>;|proxy_set_header X-Test "";|` +
 		`proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;`,
 	"unknown": `rewrite ^/a /docs/ last;|expires 1h;|location ~ a(?!p) { return 403; }|if ($args) { return 410; }|` +
-		`retrun 404;|document_root DIR;`,
+		`retrun 404;|document_root DIR;|if ($args) { retrun 410; }|location ~ (a {}`,
 	"tuning": `sendfile on;|tcp_nopush on;|tcp_nodelay off;|keepalive_timeout 65;|gzip on;|gzip_types text/css;|` +
 		`log_not_found off;|access_log RUN/access.log;|error_log RUN/error.log warn;|# a comment; {|` +
 		`proxy_http_version 1.1;|proxy_read_timeout 90s;|proxy_buffering off;`,
@@ -89,7 +89,7 @@ var nginxFragments = map[string]string{
 	"target":  `<path>|<path>|<path>|<path>?f=a.txt&g|<prefix>`,
 	"path": `/|/index.html|/a.txt|/a.txt/|/app.js|/secret|/api|/api/|/api/a.txt|/api/v1|/apiary|/docs|/docs/|` +
 		`/docs/a.txt|/docs/api|/docs/api/|/docs/a%26b+c.css|/missing|/missing/|/docs/missing|//docs//a.txt|` +
-		`/docs/../a.txt|/docs/.|/../a.txt|/%64ocs|/api/a%20b%3F|/docs../index.html|/api/docs|/A.TXT`,
+		`/docs/../a.txt|/docs/.|/../a.txt|/%64ocs|/api/a%20b%3F|/docs../index.html|/api/docs|/A.TXT|/a%C3%A9`,
 	"authority": `a.test|b.test|A.TEST:80|www.a.test|www.a.org|www.b.org|a.test.|localhost|c.org`,
 	"extra":     `Accept: */*|X-Test: sent|X-Forwarded-For: 10.0.0.1|X_Test: dropped`,
 }

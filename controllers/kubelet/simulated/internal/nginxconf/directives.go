@@ -26,3 +26,11 @@ func (l *loader) withoutRule(d *Directive) error {
 	}
 	return unsupportedAt(d, fmt.Sprintf("the nginx directive %.40q", d.Name))
 }
+
+// levelInside returns the level of the block that an unsupported directive opens.
+func levelInside(d *Directive) level {
+	if slices.Contains([]string{"charset_map", "geo", "map", "split_clients", "types"}, d.Name) {
+		return inTable
+	}
+	return inUnsupported
+}

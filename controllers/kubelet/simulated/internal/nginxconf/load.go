@@ -161,12 +161,12 @@ func (l *loader) directive(s *scanner, d *Directive, opens bool, b *Block, in le
 		if l.unsupported == nil {
 			l.unsupported = unsupported
 		}
-		innerLevel = inUnsupported
+		innerLevel = levelInside(d)
 	} else if err != nil {
 		return err
 	}
 	switch {
-	case !opens && d.Name == "include" && in != inUnsupported && err == nil:
+	case !opens && d.Name == "include" && in&(inUnsupported|inTable) == 0 && err == nil:
 		return l.include(d, b, in)
 	case !opens:
 		return nil
@@ -186,8 +186,10 @@ func (l *loader) directive(s *scanner, d *Directive, opens bool, b *Block, in le
 func (l *loader) accept(d *Directive, opens bool, b *Block, in level) (*Block, level, error) {
 	table := rules
 	switch {
+	case in == inTable:
+		return nil, inTable, nil
 	case in == inUnsupported:
-		return nil, inUnsupported, nil
+		return nil, 0, l.withoutRule(d)
 	case in == inTypes && opens:
 		return nil, 0, errorAt(d, `unexpected "{"`)
 	case in == inTypes && d.Name != "include":

@@ -1,7 +1,9 @@
 package nginxconf
 
 import (
+	"errors"
 	"regexp"
+	"regexp/syntax"
 	"strings"
 )
 
@@ -28,8 +30,9 @@ func (l *loader) openLocation(d *Directive, b *Block, in level) error {
 	case "^~":
 		location.skipsPatterns = true
 	case "~", "~*":
-		if location.pattern = compilePattern(modifier, path); location.pattern == nil {
-			return unsupportedForm(d)
+		var err error
+		if location.pattern, err = compilePattern(d, modifier, path); err != nil {
+			return err
 		}
 	default:
 		return errorAt(d, "invalid location modifier %q", modifier)
@@ -70,19 +73,31 @@ func splitLocation(args []string) (modifier, path string) {
 	return "", args[0]
 }
 
-// compilePattern returns nil for a pattern that nginx may read differently.
-func compilePattern(modifier, text string) *regexp.Regexp {
+func compilePattern(d *Directive, modifier, text string) (*regexp.Regexp, error) {
 	if len(text) > maxPatternBytes || !portablePattern().MatchString(text) {
-		return nil
+		return nil, unsupportedForm(d)
 	}
+	flags := ""
 	if modifier == "~*" {
-		text = "(?i)" + text
+		flags = "(?i)"
 	}
-	pattern, err := regexp.Compile(text)
+	pattern, err := regexp.Compile(flags + text)
+	if invalid, ok := errors.AsType[*syntax.Error](err); ok && invalid.Code == syntax.ErrMissingParen {
+		return nil, errorAt(d, `pcre2_compile() failed: missing closing parenthesis in "%s"`, text)
+	}
 	if err != nil {
-		return nil
+		return nil, unsupportedForm(d)
 	}
-	return pattern
+	return pattern, nil
+}
+
+// bytewise makes each byte of a URI one character, as it is for PCRE.
+func bytewise(uri string) string {
+	characters := make([]rune, len(uri))
+	for i := range len(uri) {
+		characters[i] = rune(uri[i])
+	}
+	return string(characters)
 }
 
 func (c *Config) checkLocations() error {
@@ -107,7 +122,7 @@ func (s *Server) FindLocation(uri string) (best *Location, redirect bool) {
 		return best, redirect
 	}
 	for _, l := range s.Patterns {
-		if l.pattern.MatchString(uri) {
+		if l.pattern.MatchString(bytewise(uri)) {
 			return l, false
 		}
 	}

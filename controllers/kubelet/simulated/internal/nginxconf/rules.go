@@ -9,7 +9,7 @@ import (
 )
 
 // level is a set of the blocks in which a directive may appear.
-type level uint8
+type level uint16
 
 const (
 	inMain level = 1 << iota
@@ -19,7 +19,8 @@ const (
 	inLocation
 	inUpstream
 	inTypes
-	inUnsupported // only the syntax of such a block is checked
+	inUnsupported // only the syntax and the names of directives are checked
+	inTable       // an unsupported block whose lines are not directives
 
 	belowHTTP = inHTTP | inServer | inLocation
 	anywhere  = inMain | inEvents | belowHTTP | inUpstream | inTypes

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"kuberow/controllers/kubelet/simulated/internal/network"
 	"kuberow/controllers/kubelet/simulated/internal/nginxconf"
@@ -147,10 +146,8 @@ func (r *nginxRequest) route() network.Response {
 	if returns := r.block.Own("return"); returns != nil {
 		return r.returnDirectly(returns[0])
 	}
-	// PCRE matches bytes, and its $ also matches before a final newline.
-	matchesDifferently := func(c rune) bool { return c == '\n' || c > unicode.MaxASCII }
-	if r.server.Patterns != nil && strings.ContainsFunc(r.uri, matchesDifferently) {
-		return r.giveUp("nginx's regular expression for a URL with a line break or a non-ASCII character")
+	if r.server.Patterns != nil && strings.HasSuffix(r.uri, "\n") { // unlike Go's $, PCRE's matches before it
+		return r.giveUp("nginx's regular expression for a URL that ends in a line break")
 	}
 	location, addSlash := r.server.FindLocation(r.uri)
 	if location != nil {
