@@ -201,7 +201,8 @@ func (s *secrets) entries(at time.Time, inOutput bool) []textmask.Entry {
 	if len(s.credentials) == 0 {
 		return entries
 	}
-	return append(s.entriesOf(s.credentialsBeyond(entries), at, inOutput), entries...) // a later entry wins
+	others := s.entriesOf(s.credentialsBeyond(entries), at, inOutput)
+	return slices.Concat(s.attachedPasswords(at), others, entries) // a later entry wins
 }
 
 // entriesOf takes the key of each value.

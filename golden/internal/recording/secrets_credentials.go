@@ -35,6 +35,17 @@ func (s *secrets) credentialsBeyond(entries []textmask.Entry) map[string]string 
 	return others
 }
 
+// attachedPasswords covers mysql's -pPASSWORD, where a short value is not a whole word.
+func (s *secrets) attachedPasswords(at time.Time) (entries []textmask.Entry) {
+	for value := range s.credentials {
+		since, isPublic := s.public[value]
+		if len(value) < shortestInWord && (!isPublic || since.After(at)) {
+			entries = append(entries, textmask.Entry{Value: "-p" + value, With: "-p" + hashedSecret(value)})
+		}
+	}
+	return entries
+}
+
 // withCredentials restores the passwords in a random value, so that traits can describe its shape.
 func (m *masker) withCredentials(text string) string {
 	if m == nil || !strings.Contains(text, "<secret ") {

@@ -21,6 +21,7 @@ func TestCredentialsInTwoArguments(t *testing.T) {
 		`{"args":["/usr/bin/mysqldump \\\n  -u root \\\n  -p\"X\" shop\nkubectl exec db -- valkey-cli -a 'X'"]}`,
 		`{"data":{"a.yaml":"a: [mysql, -pX, shop]\nb: ['mysql', '-pX']\nc: [\"redis-cli\", \"-a\", \"X\"]"}}`,
 		`{"data":{"a.yaml":"a:\n- mysqladmin\n- ping\n- -pX\nb:\n- redis-cli\n- -a\n- X\nc: mysql"}}`,
+		`{"args":["mysql -e \"SHOW DATABASES;\" -pX; mysql 2\u003e\u00261 -pX; redis-server --masterauth X"]}`,
 
 		`{"args":["--password-stdin","-v","--password-file","/path","--password","$(VAR)","--token","/run/token"]}`,
 		`{"args":["--password","-v","--no-password","shop","--use-token","true","password","shop","--token"]}`,
@@ -34,6 +35,20 @@ func TestCredentialsInTwoArguments(t *testing.T) {
 		got := redact.CredentialsInJSON([]byte(strings.ReplaceAll(object, "X", "quince7")), redact.Hide)
 		if want := strings.ReplaceAll(object, "X", redact.Hidden); string(got) != want {
 			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestAShellsQuotingKeepsAPasswordWhole(t *testing.T) {
+	for text, want := range map[string]string{
+		`mysql -p'$tr0ng' shop`:   `mysql -p'X' shop`,
+		`PASSWORD='$tr0ng' app`:   `PASSWORD='X' app`,
+		`mysql -pa\;b; ls`:        `mysql -pX; ls`,
+		`app --token a\&b & ls`:   `app --token X & ls`,
+		`psql "password='$PASS'"`: `psql "password='$PASS'"`,
+	} {
+		if got := redact.CredentialsInText(text, func(_, _ string) string { return "X" }); got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

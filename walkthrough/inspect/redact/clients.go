@@ -17,7 +17,8 @@ const (
 	// commandStart precedes a program. A mere space does not, as in "docker run mysql -p3306:3306".
 	commandStart = `(?:^|[\n;|&(\["']|(?:^|\s)(?:--?|-c|exec|until|while|if|then|do|!)\s)\s*(?:\S*/bin/)?`
 	// otherArguments stay within one command of a shell or one YAML list.
-	otherArguments = `["']?(?:[ \t,](?:[^\n;|&\\\]]|\\(?s:.))*?)??(?:\r?\n\s*-.*?)*?[\s,"']`
+	otherArguments = `["']?(?:[ \t,](?:` + argumentPart + `)*?)??(?:\r?\n\s*-.*?)*?[\s,"']`
+	argumentPart   = `[^\n;|&\\\]]|\\(?s:.)|>&|"[^"\n]*"|'[^'\n]*'`
 )
 
 var (

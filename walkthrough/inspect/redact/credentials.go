@@ -20,7 +20,7 @@ type Replacer func(name, value string) string
 func Hide(_, _ string) string { return Hidden }
 
 var credentialWords = []string{
-	"pass", "password", "passwd", "passphrase", "pwd", "_pw", "credential", "credentials", "secret", "token",
+	"pass", "password", "passwd", "passphrase", "pwd", "_pw", "masterauth", "credential", "credentials", "secret", "token",
 	"apikey", "api_key", "api-key", "accesskey", "access_key", "access-key",
 	"secretkey", "secret_key", "secret-key", "privatekey", "private_key", "private-key",
 }
@@ -31,9 +31,11 @@ var (
 	dsnPassword = lazyregexp.New(`\w:([^\s/"][^\s"]*)@(?:\w*\(|/)`)
 	// switchValue matches the settings of a variable such as ALLOW_EMPTY_PASSWORD.
 	switchValue   = lazyregexp.New(`^(?i:yes|no|on|off|[01])$`)
-	assignedValue = lazyregexp.New(`^(?:\\?"([^"\n]*[^"\\\n])\\?"|'([^'\n]+)'|([^\s&;"]*[^\s&;"'\\]))`)
+	assignedValue = lazyregexp.New(`^(?:\\?"([^"\n]*[^"\\\n])\\?"|'([^'\n]+)'|((?:\\[&;]|[^\s&;"])*[^\s&;"'\\]))`)
 	// indirection matches a variable, a command substitution, a template, a mask or a path.
 	indirection = lazyregexp.New(`^(\$[({]|\$[A-Za-z_]\w*$|\{\{|<.*>$|(/[a-z\d._-]+)+/?$)`)
+
+	lowercaseVariable = lazyregexp.New(`^\$\w*[a-z]\w*$`)
 
 	startsJSON = lazyregexp.New(`^\s*[\[{]`)
 
@@ -125,7 +127,7 @@ func (replace Replacer) inText(text string, found []span) string {
 			continue
 		}
 		replacer := replace.literal
-		if f.name == copyName { // it is secret even if it looks like a variable or a path
+		if f.name == copyName || isUnexpanded(text, start, f.end) { // secret even if it looks like a variable or a path
 			replacer = replace
 		}
 		if with := replacer(f.name, text[start:f.end]); with != text[start:f.end] {
@@ -134,6 +136,13 @@ func (replace Replacer) inText(text string, found []span) string {
 		}
 	}
 	return out.String() + text[done:]
+}
+
+// isUnexpanded reports whether a shell takes a value such as that of -p'$ecret' as it is.
+// A name in uppercase still counts as a variable, because the single quotes may be inside double ones.
+func isUnexpanded(text string, start, end int) bool {
+	isQuoted := strings.HasSuffix(text[:start], "='") || strings.HasSuffix(text[:start], "-p'")
+	return isQuoted && lowercaseVariable().MatchString(text[start:end])
 }
 
 // A span has the name of a credential, and the offsets of its value.

@@ -22,7 +22,7 @@ var (
 	// flowSetting matches a setting of JSON, or of YAML in braces.
 	flowSetting = lazyregexp.New(`[{,]\s*` + settingName + `\s*:\s*(?:` + quotedValue + `|([^\s,{}\[\]"'][^,{}\]]*))`)
 	// redisSetting matches up to the value. Other files without a separator have names such as nginx's proxy_pass.
-	redisSetting = lazyregexp.New(`^[\s#]*(requirepass|masterauth)[ \t]+`)
+	redisSetting = lazyregexp.New(`^[\s#]*(?:requirepass|masterauth|sentinel[ \t]+auth-pass[ \t]+\S+)[ \t]+`)
 	quotedStart  = lazyregexp.New(`^(?:` + quotedValue + `)`)
 	// yamlProperties matches the anchor and tag before a value.
 	yamlProperties = lazyregexp.New(`^(?:(?:&[\w-]+|!![a-z]+)(?:\s+|$))*`)
@@ -77,10 +77,10 @@ func (s *settingScanner) scanLine(start int, line string, next int) {
 		default:
 			s.addYAML(name, start+at[1], value, next, at[3])
 		}
-	} else if match := redisSetting().FindStringSubmatch(line); match != nil {
-		from := len(match[0])
-		if !s.addQuoted(match[1], start+from, line[from:]) {
-			s.add(match[1], start+from, line[from:])
+	} else if setting := redisSetting().FindString(line); setting != "" {
+		value := line[len(setting):]
+		if !s.addQuoted("password", start+len(setting), value) {
+			s.add("password", start+len(setting), value)
 		}
 	}
 	if !strings.Contains(line, "{") && !strings.HasPrefix(strings.TrimSpace(line), `"`) {

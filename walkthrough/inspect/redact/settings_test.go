@@ -33,6 +33,7 @@ var settingsByFile = map[string][]string{
 	},
 	"redis.conf": {
 		"requirepass §", `masterauth "§"`, "# requirepass §", "port 6379", "proxy_pass http://web;", "requirepass ${P}",
+		"sentinel auth-pass main §",
 	},
 	"my.ini": {"[client]\npassword = §\n  user = app", `secret_key = "§"`, "; passwd = §", "password =", "pwd = /app"},
 	"run.sh": {`echo "Enter password: $P"`, "PGPASSWORD=$P psql -h db", `token = os.environ["TOKEN"]`},
