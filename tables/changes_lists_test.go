@@ -91,7 +91,8 @@ func (u listUpdate) apply() []any {
 			if _, err := fmt.Sscanf(r.was, "(position %d)", &from); err != nil {
 				return nil
 			}
-			list[r.index], rest[from] = rest[from], nil
+			list[r.index] = rest[from]
+			rest[from] = nil
 		case r.was == "":
 			list[r.index] = r.now
 		case r.now == "" && rest[r.index] == r.was:
@@ -101,7 +102,8 @@ func (u listUpdate) apply() []any {
 	rest = slices.DeleteFunc(rest, func(item any) bool { return item == nil })
 	for i := range list {
 		if list[i] == nil && len(rest) > 0 {
-			list[i], rest = rest[0], rest[1:]
+			list[i] = rest[0]
+			rest = rest[1:]
 		}
 	}
 	for _, r := range u.rows {
