@@ -183,9 +183,15 @@ func TestHistoryIsCompactedByItself(t *testing.T) {
 				_, err := n.Propose(t.Context(), put("a", fmt.Sprintf("%*d", size, i)))
 				must(t, err)
 			}
-			swept := func() (done bool) {
-				must(t, s.Reader().Get(&done, `SELECT compact_revision >= 145 AND revision = compact_revision FROM store, sweep`))
-				return done
+			// One statement reads all three, because another compaction may follow at any time.
+			var seen struct {
+				Done            bool
+				Compacted, Kept int64
+			}
+			swept := func() bool {
+				must(t, s.Reader().Get(&seen, `SELECT compact_revision >= 145 AND revision = compact_revision AS done,
+					compact_revision AS compacted, (SELECT count(*) FROM kv) AS kept FROM store, sweep`))
+				return seen.Done
 			}
 			for deadline := time.Now().Add(5 * time.Minute); !swept(); {
 				if time.Now().After(deadline) {
@@ -193,10 +199,8 @@ func TestHistoryIsCompactedByItself(t *testing.T) {
 				}
 			}
 			must(t, n.Stop())
-			var kept int64
-			must(t, s.Reader().Get(&kept, `SELECT count(*) FROM kv`))
-			if want := s.Revision() - s.CompactRevision() + 1; kept != want {
-				t.Errorf("%d rows are left, want %d", kept, want)
+			if want := s.Revision() - seen.Compacted + 1; seen.Kept != want {
+				t.Errorf("%d rows are left, want %d", seen.Kept, want)
 			}
 		})
 	}
