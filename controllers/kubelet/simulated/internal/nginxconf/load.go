@@ -166,7 +166,7 @@ func (l *loader) directive(s *scanner, d *Directive, opens bool, b *Block, in le
 		return err
 	}
 	switch {
-	case !opens && d.Name == "include" && in&(inUnsupported|inTable) == 0 && err == nil:
+	case !opens && d.Name == "include" && in != inTable && err == nil:
 		return l.include(d, b, in)
 	case !opens:
 		return nil

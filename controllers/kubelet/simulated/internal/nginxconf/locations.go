@@ -118,11 +118,12 @@ func (c *Config) checkLocations() error {
 // location with proxy_pass, which nginx then has the client add.
 func (s *Server) FindLocation(uri string) (best *Location, redirect bool) {
 	best, redirect = s.findByPath(uri)
-	if redirect || best != nil && (best.Exact || best.skipsPatterns) {
+	if redirect || s.Patterns == nil || best != nil && (best.Exact || best.skipsPatterns) {
 		return best, redirect
 	}
+	subject := bytewise(uri)
 	for _, l := range s.Patterns {
-		if l.pattern.MatchString(bytewise(uri)) {
+		if l.pattern.MatchString(subject) {
 			return l, false
 		}
 	}
