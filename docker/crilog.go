@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"path"
 	"time"
@@ -25,8 +26,9 @@ const (
 
 // logRecord is one line in that format.
 type logRecord struct {
-	time int64
-	line []byte
+	time    int64
+	line    []byte
+	partial bool
 }
 
 // parseRecord converts a message of the engine, which is a time, a space and text.
@@ -41,7 +43,8 @@ func parseRecord(stream string, message []byte) (logRecord, error) {
 	if !complete { // Podman splits short lines too, wherever a read ends
 		tag = "P"
 	}
-	return logRecord{at.UnixNano(), fmt.Appendf(nil, "%s %s %s %s\n", at.UTC().Format(criTime), stream, tag, text)}, nil
+	line := fmt.Appendf(nil, "%s %s %s %s\n", at.UTC().Format(criTime), stream, tag, text)
+	return logRecord{time: at.UnixNano(), line: line, partial: !complete}, nil
 }
 
 // messageWriter is for stdcopy, which writes one message at a time.
@@ -93,7 +96,7 @@ func splitTerminalLog(log io.Reader, emit messageWriter) error {
 // advance returns the position after one more record.
 func advance(p agent.LogPosition, record logRecord) agent.LogPosition {
 	if record.time > p.Newest {
-		return agent.LogPosition{Newest: record.time, Records: 1}
+		return agent.LogPosition{Newest: record.time, Records: 1, First: crc32.ChecksumIEEE(record.line)}
 	}
 	p.Records++
 	return p
@@ -101,6 +104,13 @@ func advance(p agent.LogPosition, record logRecord) agent.LogPosition {
 
 func isAfter(p, other agent.LogPosition) bool {
 	return cmp.Or(cmp.Compare(p.Newest, other.Newest), cmp.Compare(p.Records, other.Records)) > 0
+}
+
+// isEmptied reports whether the records that a reader has skipped are others than those that were copied, although
+// they have the same time. Podman 5.4 gives times in whole seconds, and can empty a full log within one.
+func isEmptied(copied, skipped agent.LogPosition) bool {
+	startsElsewhere := copied.First != 0 && skipped.First != copied.First
+	return skipped.Newest == copied.Newest && (startsElsewhere || skipped.Records < copied.Records)
 }
 
 // logBatchOf returns an empty batch with the kubelet's names for a container's log.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strconv"
 	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
@@ -19,11 +20,13 @@ import (
 const (
 	maxLogBatch = 256 << 10
 	logPause    = 250 * time.Millisecond // between two reads of one log
+	wholeLog    = "all"
 )
 
 var (
-	errLogEnded  = errors.New("the engine has closed the log")
-	errShortTail = errors.New("the part of the log starts too late")
+	errLogEnded   = errors.New("the engine has closed the log")
+	errShortTail  = errors.New("the part of the log does not have all that is new")
+	errLogEmptied = errors.New("the log no longer has the records that were copied")
 )
 
 // logTails are the numbers of last records to try. The engine finds those without decoding the whole log.
@@ -105,12 +108,15 @@ func (r *Runtime) copyLog(ctx context.Context, c container.Summary) (complete bo
 		return false, err
 	}
 	read := func(tail string, emit func(logRecord) error) error { return r.readLog(ctx, found, tail, emit) }
+	if r.podman.Load() {
+		read = withoutGaps(read)
+	}
 	write := func(b agent.LogBatch) error { return disk.AppendLog(ctx, diskDir, b) }
 	exited := !dockerhost.HasProcess(found.State.Status) // Podman clears State.Running as soon as a stop begins
 	return exited, appendRecords(read, batch, write)
 }
 
-// A logReader calls emit for the last records of a log. tail is their number, or "all".
+// A logReader calls emit for the last records of a log. tail is their number, or wholeLog.
 type logReader func(tail string, emit func(logRecord) error) error
 
 func (r *Runtime) readLog(
@@ -125,14 +131,60 @@ func (r *Runtime) readLog(
 	return readRecords(log, c.Config.Tty, emit)
 }
 
+// withoutGaps refuses a tail that has more or fewer lines than requested. Podman collects a tail, and then goes on
+// reading at the end of the file, so it skips what was written in between. Only the length of its answer shows that.
+func withoutGaps(read logReader) logReader {
+	return func(tail string, emit func(logRecord) error) error {
+		if tail == wholeLog {
+			return read(tail, emit)
+		}
+		var records []logRecord
+		lines := 0
+		err := read(tail, func(record logRecord) error {
+			if len(records) == 0 || !records[len(records)-1].partial {
+				lines++
+			}
+			records = append(records, record)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		if strconv.Itoa(lines) != tail {
+			return errShortTail
+		}
+		for _, record := range records {
+			if err := emit(record); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
 // appendRecords writes the records that follow batch.From.
 func appendRecords(read logReader, batch agent.LogBatch, write func(agent.LogBatch) error) error {
-	batch.To = batch.From
-	var position agent.LogPosition
-	err := readSince(read, batch.From.Newest, func(record logRecord) error {
+	err := appendAfter(batch.From, read, batch, write)
+	if errors.Is(err, errLogEmptied) { // so the records with the newest time are new too
+		return appendAfter(agent.LogPosition{Newest: batch.From.Newest}, read, batch, write)
+	}
+	return err
+}
+
+// appendAfter writes the records that follow a position. It writes nothing if it returns errLogEmptied.
+func appendAfter(
+	start agent.LogPosition, read logReader, batch agent.LogBatch, write func(agent.LogBatch) error,
+) error {
+	batch.To = start
+	var position, skipped agent.LogPosition
+	err := readSince(read, start.Newest, func(record logRecord) error {
 		position = advance(position, record)
-		if !isAfter(position, batch.To) {
+		if !isAfter(position, start) {
+			skipped = position
 			return nil
+		}
+		if isEmptied(start, skipped) {
+			return errLogEmptied
 		}
 		batch.To = position
 		batch.Data = append(batch.Data, record.line...)
@@ -146,6 +198,9 @@ func appendRecords(read logReader, batch agent.LogBatch, write func(agent.LogBat
 	})
 	if err != nil {
 		return err
+	}
+	if isEmptied(start, skipped) {
+		return errLogEmptied
 	}
 	return write(batch) // even an empty one, because a silent container has a log too
 }
@@ -174,5 +229,5 @@ func readSince(read logReader, since int64, emit func(logRecord) error) error {
 			return err
 		}
 	}
-	return read("all", emit)
+	return read(wholeLog, emit)
 }

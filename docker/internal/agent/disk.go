@@ -35,6 +35,7 @@ func (f *Files) Resolve(ctx context.Context, dir, name string, create Create) (s
 type LogPosition struct {
 	Newest  int64 // in nanoseconds since 1970
 	Records int
+	First   uint32 // the CRC-32 of that first record, or 0 if it is unknown
 }
 
 // LogBatch is the next part of a container's log.
