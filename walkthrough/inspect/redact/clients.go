@@ -1,6 +1,6 @@
 package redact
 
-// Database clients take a password with a short flag, which means something else to other programs.
+// Database clients take a password with a short flag or a plain word, which means something else to other programs.
 
 import (
 	"path"
@@ -12,6 +12,7 @@ import (
 
 const (
 	mysqlProgram = `(?:mysql|mariadb)(?:-?(?:admin|dump|check|import|show))?` // -pPASSWORD
+	adminProgram = `(?:mysql|mariadb)-?admin`                                 // password PASSWORD
 	redisProgram = `(?:redis|valkey)-(?:cli|benchmark)`                       // -a PASSWORD
 
 	// commandStart precedes a program. A mere space does not, as in "docker run mysql -p3306:3306".
@@ -23,17 +24,21 @@ const (
 
 var (
 	isMySQL    = lazyregexp.New(`^` + mysqlProgram + `$`)
+	isAdmin    = lazyregexp.New(`^` + adminProgram + `$`)
 	isRedis    = lazyregexp.New(`^` + redisProgram + `$`)
 	clientFlag = lazyregexp.New(commandStart +
 		`(?:` + mysqlProgram + otherArguments + `(-p)|` + redisProgram + otherArguments + `-a)`)
+	// adminCommand is apart from clientFlag, because one command can have both the old password and the new one.
+	adminCommand = lazyregexp.New(commandStart + adminProgram + otherArguments + `password\b`)
 )
 
 // clientArgument replaces an item of a program's arguments if it has the password of a database client.
 func (replace Replacer) clientArgument(program, previous, value string) string {
-	if previous == "-a" && isRedis().MatchString(path.Base(program)) {
+	name := path.Base(program)
+	if previous == "-a" && isRedis().MatchString(name) || previous == "password" && isAdmin().MatchString(name) {
 		return replace.literal("password", value)
 	}
-	if password, found := strings.CutPrefix(value, "-p"); found && isMySQL().MatchString(path.Base(program)) {
+	if password, found := strings.CutPrefix(value, "-p"); found && isMySQL().MatchString(name) {
 		return "-p" + replace.literal("password", password)
 	}
 	return value
@@ -44,13 +49,14 @@ func clientPasswords(text string) (found []span) {
 	names := func(parts ...string) bool {
 		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 	}
-	if !names("mysql", "mariadb", "redis-", "valkey-") || !names("-p", "-a") { // much faster than the expression
+	if !names("mysql", "mariadb", "redis-", "valkey-") || !names("-p", "-a", "admin") { // for speed
 		return nil
 	}
-	for _, at := range clientFlag().FindAllStringSubmatchIndex(text, -1) {
+	flags := clientFlag().FindAllStringSubmatchIndex(text, -1)
+	for _, at := range append(flags, adminCommand().FindAllStringIndex(text, -1)...) {
 		rest := text[at[1]:]
 		start, end := nextArgument(rest)
-		if isAttached := at[2] >= 0; isAttached {
+		if isAttached := len(at) > 2 && at[2] >= 0; isAttached {
 			start, end = attachedValue(rest, strings.HasSuffix(strings.TrimRight(text[:at[2]], `\"' `), ","))
 		}
 		if start < end {
