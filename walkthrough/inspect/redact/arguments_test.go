@@ -35,10 +35,7 @@ func TestCredentialsInTwoArguments(t *testing.T) {
 		`{"args":["mysql -p shop; mkdir -pv a; mysql -p$PASSWORD; mysql --port=1\nls -pa; docker run mysql -p3306:3306"]}`,
 		`{"args":["redis-cli ping && ls -a files; redis-cli -a \"$A\"; mysqld -plugin; kubectl patch sts/mysql -p{}"]}`,
 	} {
-		got := redact.CredentialsInJSON([]byte(strings.ReplaceAll(object, "X", "quince7")), redact.Hide)
-		if want := strings.ReplaceAll(object, "X", redact.Hidden); string(got) != want {
-			t.Errorf("got  %s\nwant %s", got, want)
-		}
+		expectHidden(t, object)
 	}
 }
 
@@ -53,5 +50,44 @@ func TestAShellsQuotingKeepsAPasswordWhole(t *testing.T) {
 		if got := redact.CredentialsInText(text, func(_, _ string) string { return "X" }); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
+	}
+}
+
+func TestAPrefixDoesNotRevealAClientsPassword(t *testing.T) {
+	prefixes := []string{
+		"", "sudo ", "sudo -u mysql ", "timeout 5 ", "gosu mysql ", "env A=b nohup ", "docker exec -i db ", "./",
+		"kubectl exec mysql -- ", "/usr/local/bin/", "a-wrapper-of-our-own ",
+	}
+	commands := []string{"mysql -uroot -pX shop", "mariadb-admin -u root password X", "redis-cli -h db -a X ping"}
+	for _, prefix := range prefixes {
+		for _, command := range commands {
+			words := strings.Fields(prefix + command)
+			expectHidden(t, `{"args":["sh","-c","`+prefix+command+`"]}`)
+			expectHidden(t, `{"command":["`+strings.Join(words, `","`)+`"]}`)
+			expectHidden(t, `{"args":["`+strings.Join(words[1:], `","`)+`"],"command":["`+words[0]+`"]}`)
+		}
+	}
+}
+
+func TestCredentialsBehindAShellsVariables(t *testing.T) {
+	for _, object := range []string{
+		`{"args":["$(brew --prefix)/bin/mysql -pX; $MYSQLADMIN password X; ${MYSQL} -pX; \"$REDIS_CLI\" -a X"]}`,
+		`{"args":["redis-cli","-a","${P:-X}"],"env":[{"name":"PASSWORD","value":"${A:-${B-X}}"}]}`,
+		`{"args":["mysqladmin password \"${NEW:-X}\"; : ${DB_PASSWORD:=X}; login ${TOKEN:-X}"]}`,
+
+		`{"args":["mysql -p${A:-$B}; echo ${PASSWORD:-} ${PASSWORD:?unset} ${HOST:-db} ${TOKEN:-/run/token}"]}`,
+		`{"args":["kubectl exec mysql -- mkdir -pv a; kubectl patch sts mysql -p'{\"spec\":{}}'; cp /lib/mysql -pr a"]}`,
+		`{"a":["kubectl","exec","mysql","--","mkdir","-pv"],"b":["docker","run","--name","mysql","-p3306:3306"]}`,
+	} {
+		expectHidden(t, object)
+	}
+}
+
+// expectHidden takes an object in which X stands for a credential.
+func expectHidden(t *testing.T, object string) {
+	t.Helper()
+	got := redact.CredentialsInJSON([]byte(strings.ReplaceAll(object, "X", "quince7")), redact.Hide)
+	if want := strings.ReplaceAll(object, "X", redact.Hidden); string(got) != want {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

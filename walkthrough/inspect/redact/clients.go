@@ -1,9 +1,11 @@
 package redact
 
 // Database clients take a password with a short flag or a plain word, which means something else to other programs.
+// A client's name counts anywhere in a command, because any program can run another, as sudo and timeout do.
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -15,30 +17,59 @@ const (
 	adminProgram = `(?:mysql|mariadb)-?admin`                                 // password PASSWORD
 	redisProgram = `(?:redis|valkey)-(?:cli|benchmark)`                       // -a PASSWORD
 
-	// commandStart precedes a program. A mere space does not, as in "docker run mysql -p3306:3306".
-	commandStart = `(?:^|[\n;|&(\["']|(?:^|\s)(?:--?|-c|exec|until|while|if|then|do|!)\s)\s*(?:\S*/bin/)?`
+	wordStart = `(?:^|[\s;|&(\[,"'` + "`" + `]|bin/|\./)`
 	// otherArguments stay within one command of a shell or one YAML list.
 	otherArguments = `["']?(?:[ \t,](?:` + argumentPart + `)*?)??(?:\r?\n\s*-.*?)*?[\s,"']`
 	argumentPart   = `[^\n;|&\\\]]|\\(?s:.)|>&|"[^"\n]*"|'[^'\n]*'`
 )
 
 var (
-	isMySQL    = lazyregexp.New(`^` + mysqlProgram + `$`)
-	isAdmin    = lazyregexp.New(`^` + adminProgram + `$`)
-	isRedis    = lazyregexp.New(`^` + redisProgram + `$`)
-	clientFlag = lazyregexp.New(commandStart +
-		`(?:` + mysqlProgram + otherArguments + `(-p)|` + redisProgram + otherArguments + `-a)`)
-	// adminCommand is apart from clientFlag, because one command can have both the old password and the new one.
-	adminCommand = lazyregexp.New(commandStart + adminProgram + otherArguments + `password\b`)
+	isMySQL = lazyregexp.New(`^` + mysqlProgram + `$`)
+	isAdmin = lazyregexp.New(`^` + adminProgram + `$`)
+	isRedis = lazyregexp.New(`^` + redisProgram + `$`)
+
+	mysqlFlag    = lazyregexp.New(commandUpTo(mysqlProgram, `-p`))
+	adminCommand = lazyregexp.New(commandUpTo(adminProgram, `password\b`))
+	redisFlag    = lazyregexp.New(commandUpTo(redisProgram, `-a`))
+
+	// portsOrPatch matches the value of -p in "docker run --name mysql" and "kubectl patch sts mysql".
+	portsOrPatch = lazyregexp.New(`^(?:\d+:\d+$|\[?\{\s*(?:\\?["}]|\\?$))`)
 )
 
-// clientArgument replaces an item of a program's arguments if it has the password of a database client.
-func (replace Replacer) clientArgument(program, previous, value string) string {
-	name := path.Base(program)
-	if previous == "-a" && isRedis().MatchString(name) || previous == "password" && isAdmin().MatchString(name) {
+// commandUpTo returns an expression for a command up to an argument. The program can be a variable such as $MYSQL.
+func commandUpTo(program, argument string) string {
+	variable := strings.ToUpper(strings.ReplaceAll(program, "-", "_"))
+	return wordStart + `(?:` + program + `|\$\{?` + variable + `\}?)` + otherArguments + argument
+}
+
+// mayNameClient is much faster than the expressions.
+func mayNameClient(text string) bool {
+	parts := []string{"mysql", "mariadb", "redis-", "valkey-", "MYSQL", "MARIADB", "REDIS_", "VALKEY_"}
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+}
+
+// namedClients says which clients the earlier items of a list have named.
+type namedClients struct{ mysql, admin, redis bool }
+
+func (c *namedClients) read(item string) {
+	if item == "--" { // as in "kubectl exec mysql -- mkdir -pv"
+		*c = namedClients{}
+	}
+	if mayNameClient(item) {
+		name := path.Base(item)
+		c.mysql = c.mysql || isMySQL().MatchString(name)
+		c.admin = c.admin || isAdmin().MatchString(name)
+		c.redis = c.redis || isRedis().MatchString(name)
+	}
+}
+
+// clientArgument replaces an item of a list if it has the password of a database client.
+func (replace Replacer) clientArgument(clients namedClients, previous, value string) string {
+	if clients.redis && previous == "-a" || clients.admin && previous == "password" {
 		return replace.literal("password", value)
 	}
-	if password, found := strings.CutPrefix(value, "-p"); found && isMySQL().MatchString(name) {
+	password, found := strings.CutPrefix(value, "-p")
+	if found && clients.mysql && !portsOrPatch().MatchString(password) {
 		return "-p" + replace.literal("password", password)
 	}
 	return value
@@ -46,21 +77,29 @@ func (replace Replacer) clientArgument(program, previous, value string) string {
 
 // clientPasswords returns the passwords in a text's commands for database clients.
 func clientPasswords(text string) (found []span) {
-	names := func(parts ...string) bool {
-		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
-	}
-	if !names("mysql", "mariadb", "redis-", "valkey-") || !names("-p", "-a", "admin") { // for speed
+	if !mayNameClient(text) {
 		return nil
 	}
-	flags := clientFlag().FindAllStringSubmatchIndex(text, -1)
-	for _, at := range append(flags, adminCommand().FindAllStringIndex(text, -1)...) {
-		rest := text[at[1]:]
-		start, end := nextArgument(rest)
-		if isAttached := len(at) > 2 && at[2] >= 0; isAttached {
-			start, end = attachedValue(rest, strings.HasSuffix(strings.TrimRight(text[:at[2]], `\"' `), ","))
+	commands := strings.ReplaceAll(text, " -- ", " ;; ") // of the same length
+	ends := func(command func() *regexp.Regexp, argument string) (offsets []int) {
+		if !strings.Contains(text, argument) { // for speed
+			return nil
 		}
-		if start < end {
-			found = append(found, span{"password", at[1] + start, at[1] + end})
+		for _, at := range command().FindAllStringIndex(commands, -1) {
+			offsets = append(offsets, at[1])
+		}
+		return offsets
+	}
+	for _, at := range ends(mysqlFlag, "-p") {
+		inBrackets := strings.HasSuffix(strings.TrimRight(text[:at-len("-p")], `\"' `), ",")
+		start, end := attachedValue(text[at:], inBrackets)
+		if start < end && !portsOrPatch().MatchString(text[at+start:at+end]) {
+			found = append(found, span{"password", at + start, at + end})
+		}
+	}
+	for _, at := range append(ends(adminCommand, "password"), ends(redisFlag, "-a")...) {
+		if start, end := nextArgument(text[at:]); start < end {
+			found = append(found, span{"password", at + start, at + end})
 		}
 	}
 	return found

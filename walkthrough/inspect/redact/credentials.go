@@ -35,6 +35,10 @@ var (
 	// indirection matches a variable, a command substitution, a template, a mask or a path.
 	indirection = lazyregexp.New(`^(\$[({]|\$[A-Za-z_]\w*$|\{\{|<.*>$|(/[a-z\d._-]+)+/?$)`)
 
+	// defaultValue matches a value such as ${NAME:-DEFAULT}, and variableDefault such a variable in a text.
+	defaultValue    = lazyregexp.New(`^(?:\$\{\w+:?[-=]["']?)+([^}]*[^}"'])["'}]*\}$`)
+	variableDefault = lazyregexp.New(`\$\{(\w+):?[-=]["']?([^}"'\n]+)["']?\}`)
+
 	lowercaseVariable = lazyregexp.New(`^\$\w*[a-z]\w*$`)
 
 	startsJSON = lazyregexp.New(`^\s*[\[{]`)
@@ -69,6 +73,9 @@ func nameOf(object map[string]any, field string) string {
 
 // literal replaces a value unless it is a common setting, or only says where the credential is.
 func (replace Replacer) literal(name, value string) string {
+	if at := defaultValue().FindStringSubmatchIndex(value); at != nil {
+		return value[:at[2]] + replace.literal(name, value[at[2]:at[3]]) + value[at[3]:]
+	}
 	isSetting := textmask.IsOrdinary(name, value) || switchValue().MatchString(value)
 	if value == "" || value == Hidden || isSetting || indirection().MatchString(value) {
 		return value
@@ -109,6 +116,13 @@ func (replace Replacer) inText(text string, found []span) string {
 	}
 	for _, value := range append(flagValues(text), clientPasswords(text)...) {
 		add(value.name, value.start, value.end)
+	}
+	if strings.Contains(text, "${") {
+		for _, at := range variableDefault().FindAllStringSubmatchIndex(text, -1) {
+			if name := text[at[2]:at[3]]; IsCredentialName(name) {
+				add(name, at[4], at[5])
+			}
+		}
 	}
 	if strings.Contains(text, "eyJ") {
 		for _, at := range bearer().FindAllStringIndex(text, -1) {
@@ -244,7 +258,10 @@ func (w *credentialWalker) walk(v any, parent string) {
 
 // list also takes the command that precedes a container's args.
 func (w *credentialWalker) list(items []any, parent string, command []any) {
-	program := cmp.Or(textAt(command, 0), textAt(items, 0))
+	var clients namedClients
+	for i := range command {
+		clients.read(textAt(command, i))
+	}
 	previous := textAt(command, len(command)-1)
 	for i, item := range items {
 		text, isString := item.(string)
@@ -255,7 +272,7 @@ func (w *credentialWalker) list(items []any, parent string, command []any) {
 		}
 		with := w.replace.argument(previous, text)
 		if with == text {
-			with = w.replace.clientArgument(program, previous, text)
+			with = w.replace.clientArgument(clients, previous, text)
 		}
 		if with == text {
 			with = w.text(text, "", parent)
@@ -264,6 +281,7 @@ func (w *credentialWalker) list(items []any, parent string, command []any) {
 			items[i] = with
 			w.changes++
 		}
+		clients.read(text)
 		previous = text
 	}
 }
