@@ -32,7 +32,7 @@ func TestCredentialsInTwoArguments(t *testing.T) {
 		`{"status":{"message":"the --password flag is required; use --token to log in; a reset-password link"}}`,
 		`{"a":["mysql","password","shop"],"args":["mysqladmin password $P; mysqladmin ping; echo password shop"]}`,
 		`{"a":["mysql","-p","shop","-P3306","-p$(PASSWORD)"],"b":["mkdir","-pv","mysql"],"c":["redis-cli","-p6380"]}`,
-		`{"args":["mysql -p shop; mkdir -pv a; mysql -p$PASSWORD; mysql --port=1\nls -pa; docker run mysql -p3306:3306"]}`,
+		`{"args":["mysql -p shop; mkdir -pv a; mysql -p$PASSWORD; mysql --port=1\nls -pa; docker run --name mysql -p1:2"]}`,
 		`{"args":["redis-cli ping && ls -a files; redis-cli -a \"$A\"; mysqld -plugin; kubectl patch sts/mysql -p{}"]}`,
 	} {
 		expectHidden(t, object)
@@ -81,6 +81,23 @@ func TestCredentialsBehindAShellsVariables(t *testing.T) {
 	} {
 		expectHidden(t, object)
 	}
+}
+
+func TestAPasswordIsHiddenWhateverItLooksLike(t *testing.T) {
+	for _, password := range []string{"12:34", "{}", "[{"} {
+		for _, object := range []string{
+			`{"command":["sudo","mysql","-pX"]}`,
+			`{"command":["docker","run","--name","mysql","mysql:8","mysql","-pX"]}`,
+			`{"args":["mysql -p'X'; docker run --name mysql -p1:2 mysql:8 mysql -p'X'"]}`,
+			`{"args":["kubectl -n mysql patch sts mysql -p{}; kubectl exec patch -- mysql -p'X'"]}`,
+		} {
+			got := redact.CredentialsInJSON([]byte(strings.ReplaceAll(object, "X", password)), redact.Hide)
+			if want := strings.ReplaceAll(object, "X", redact.Hidden); string(got) != want {
+				t.Errorf("got  %s\nwant %s", got, want)
+			}
+		}
+	}
+	expectHidden(t, `{"command":["kubectl","-n","mysql","patch","sts","mysql","-p[]"]}`)
 }
 
 // expectHidden takes an object in which X stands for a credential.

@@ -32,8 +32,8 @@ var (
 	adminCommand = lazyregexp.New(commandUpTo(adminProgram, `password\b`))
 	redisFlag    = lazyregexp.New(commandUpTo(redisProgram, `-a`))
 
-	// portsOrPatch matches the value of -p in "docker run --name mysql" and "kubectl patch sts mysql".
-	portsOrPatch = lazyregexp.New(`^(?:\d+:\d+$|\[?\{\s*(?:\\?["}]|\\?$))`)
+	// namesObject matches where mysql is not a program: "docker run --name mysql" and "kubectl patch sts mysql -p".
+	namesObject = lazyregexp.New(`--name[ \t]+\w+|kubectl[^\n;|&'"]* patch [^\n;|&'"]*? -p`)
 )
 
 // commandUpTo returns an expression for a command up to an argument. The program can be a variable such as $MYSQL.
@@ -49,13 +49,18 @@ func mayNameClient(text string) bool {
 }
 
 // namedClients says which clients the earlier items of a list have named.
-type namedClients struct{ mysql, admin, redis bool }
+type namedClients struct {
+	mysql, admin, redis bool
+	kubectl, patches    bool // kubectl patch has a -p of its own
+}
 
-func (c *namedClients) read(item string) {
+func (c *namedClients) read(previous, item string) {
 	if item == "--" { // as in "kubectl exec mysql -- mkdir -pv"
 		*c = namedClients{}
 	}
-	if mayNameClient(item) {
+	c.kubectl = c.kubectl || path.Base(item) == "kubectl"
+	c.patches = c.patches || c.kubectl && item == "patch"
+	if previous != "--name" && mayNameClient(item) {
 		name := path.Base(item)
 		c.mysql = c.mysql || isMySQL().MatchString(name)
 		c.admin = c.admin || isAdmin().MatchString(name)
@@ -69,7 +74,7 @@ func (replace Replacer) clientArgument(clients namedClients, previous, value str
 		return replace.literal("password", value)
 	}
 	password, found := strings.CutPrefix(value, "-p")
-	if found && clients.mysql && !portsOrPatch().MatchString(password) {
+	if found && clients.mysql && !clients.patches {
 		return "-p" + replace.literal("password", password)
 	}
 	return value
@@ -80,7 +85,9 @@ func clientPasswords(text string) (found []span) {
 	if !mayNameClient(text) {
 		return nil
 	}
-	commands := strings.ReplaceAll(text, " -- ", " ;; ") // of the same length
+	// Both replacements end a command, and keep the offsets.
+	commands := strings.ReplaceAll(text, " -- ", " ;; ")
+	commands = namesObject().ReplaceAllStringFunc(commands, func(s string) string { return strings.Repeat(";", len(s)) })
 	ends := func(command func() *regexp.Regexp, argument string) (offsets []int) {
 		if !strings.Contains(text, argument) { // for speed
 			return nil
@@ -93,7 +100,7 @@ func clientPasswords(text string) (found []span) {
 	for _, at := range ends(mysqlFlag, "-p") {
 		inBrackets := strings.HasSuffix(strings.TrimRight(text[:at-len("-p")], `\"' `), ",")
 		start, end := attachedValue(text[at:], inBrackets)
-		if start < end && !portsOrPatch().MatchString(text[at+start:at+end]) {
+		if start < end {
 			found = append(found, span{"password", at + start, at + end})
 		}
 	}

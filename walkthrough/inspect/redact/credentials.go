@@ -260,7 +260,7 @@ func (w *credentialWalker) walk(v any, parent string) {
 func (w *credentialWalker) list(items []any, parent string, command []any) {
 	var clients namedClients
 	for i := range command {
-		clients.read(textAt(command, i))
+		clients.read(textAt(command, i-1), textAt(command, i))
 	}
 	previous := textAt(command, len(command)-1)
 	for i, item := range items {
@@ -281,7 +281,7 @@ func (w *credentialWalker) list(items []any, parent string, command []any) {
 			items[i] = with
 			w.changes++
 		}
-		clients.read(text)
+		clients.read(previous, text)
 		previous = text
 	}
 }
