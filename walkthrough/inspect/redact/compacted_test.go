@@ -1,15 +1,18 @@
 package redact_test
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"kuberow/server/datadir"
 	"kuberow/sqlstore"
@@ -126,6 +129,10 @@ func TestCompactedValueIsInNoCustomResource(t *testing.T) {
 			"versions": [{"name": "v1", "served": true, "storage": true,
 				"additionalPrinterColumns": [{"name": "Detail", "type": "string", "jsonPath": ".status.message"}],
 				"schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}`)
+	isServed := func(ctx context.Context) (bool, error) {
+		return c.client.Get().AbsPath("/apis/example.com/v1/sites").Do(ctx).Error() == nil, nil
+	}
+	must(t, wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, isServed))
 	c.store("s", "Quince7")
 	post("/apis/example.com/v1/sites", `{"apiVersion": "example.com/v1", "kind": "Site", "metadata": {"name": "shop"},
 		"status": {"reason": "Created", "message": "logs in with Quince7"}}`)
