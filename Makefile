@@ -67,7 +67,7 @@ fmt: ## Format the Go files
 generate: ## Update generated files
 	cp schema.sql sqlstore/schema.sql
 	go generate ./...
-	go test -vet=off ./controllers/kubelet/simulated/internal/images -run TestPortsAreCurrent -update
+	go test -vet=off ./simulator/internal/images -run TestPortsAreCurrent -update
 	go test -vet=off ./tables -run TestSchemaReference -update
 	go test -vet=off ./cli -run 'Test(Reference|ModesPage)IsCurrent' -update
 	go test -vet=off ./controllers/podsupport -run TestPageIsCurrent -update

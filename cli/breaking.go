@@ -20,8 +20,8 @@ import (
 	"k8s.io/client-go/util/retry"
 
 	"kuberow/api/simulate"
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/server/datadir"
+	"kuberow/simulator"
 )
 
 // What kuberow fail does is to write what a person could write with kubectl: annotations of nodes and pods, and a ConfigMap.
@@ -145,25 +145,25 @@ func (b *breakage) say(what string) {
 
 // image adds one to the list of those that do not exist, or takes it out.
 func (b *breakage) image(ctx context.Context, client kubernetes.Interface) error {
-	image := simulated.FullName(b.name)
+	image := simulator.FullName(b.name)
 	if image == "" || b.how != "" || b.selector != "" {
 		return Usage("an image requires a name such as busybox:1.38, and accepts neither --how nor --selector")
 	}
-	maps := client.CoreV1().ConfigMaps(simulated.RegistryNamespace)
+	maps := client.CoreV1().ConfigMaps(simulator.RegistryNamespace)
 	raced := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
 	err := retry.OnError(retry.DefaultRetry, raced, func() error {
-		m, err := maps.Get(ctx, simulated.Registry, metav1.GetOptions{})
+		m, err := maps.Get(ctx, simulator.Registry, metav1.GetOptions{})
 		fresh := apierrors.IsNotFound(err)
 		if err != nil && !fresh {
 			return err
 		}
-		list := slices.DeleteFunc(strings.Fields(m.Data[simulated.Missing]), func(s string) bool { return simulated.FullName(s) == image })
+		list := slices.DeleteFunc(strings.Fields(m.Data[simulator.Missing]), func(s string) bool { return simulator.FullName(s) == image })
 		if !b.undo {
 			list = append(list, b.name)
 		}
-		m.Data = map[string]string{simulated.Missing: strings.Join(list, "\n")}
+		m.Data = map[string]string{simulator.Missing: strings.Join(list, "\n")}
 		if fresh {
-			m.ObjectMeta = metav1.ObjectMeta{Name: simulated.Registry}
+			m.ObjectMeta = metav1.ObjectMeta{Name: simulator.Registry}
 			_, err = maps.Create(ctx, m, metav1.CreateOptions{})
 			return err
 		}

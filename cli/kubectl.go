@@ -24,10 +24,10 @@ import (
 
 	"kuberow/cli/internal/eventage"
 	_ "kuberow/cli/locale" // initialized before kubectl, in test binaries too
-	"kuberow/controllers/kubelet/simulated/native/kubectl"
 	"kuberow/golden/envtest"
 	"kuberow/server"
 	"kuberow/server/datadir"
+	"kuberow/simulator/native/kubectl"
 	"kuberow/walkthrough/classroom/lesson"
 	"kuberow/walkthrough/classroom/play"
 )

@@ -13,11 +13,11 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/internal/model/nodeos"
 	"kuberow/server"
 	"kuberow/server/datadir"
 	"kuberow/server/settings"
+	"kuberow/simulator/podstore"
 )
 
 // podSimulationOf returns the mode of a kuberow cluster on this machine, for the header of a recording. For any other

@@ -3,7 +3,7 @@ package server
 import (
 	"context"
 
-	"kuberow/controllers/kubelet/simulated/podstore"
+	"kuberow/simulator/podstore"
 	"kuberow/sqlstore"
 )
 

@@ -17,12 +17,12 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
-	"kuberow/controllers/kubelet/simulated/ssh"
 	"kuberow/internal/model/nodeos"
 	"kuberow/server/internal/hints"
 	"kuberow/server/internal/plane"
 	"kuberow/server/nodes"
+	"kuberow/simulator"
+	"kuberow/simulator/ssh"
 )
 
 // newControlPlane returns nil without --system-pods. revision is not called before the store is open.
@@ -59,10 +59,10 @@ func (a *apiServer) gated(next http.Handler) http.Handler {
 // serveShell is the endpoint of kuberow ssh.
 func (a *apiServer) serveShell(w http.ResponseWriter, r *http.Request) {
 	node := r.FormValue("node")
-	simulator, err := a.shellOf(r.Context(), node)
+	runtime, err := a.shellOf(r.Context(), node)
 	if err == nil {
 		err = ssh.Serve(w, r, func(ctx context.Context, s nodeos.Session) (int, error) {
-			return simulator.Shell(ctx, node, s)
+			return runtime.Shell(ctx, node, s)
 		})
 	}
 	if err != nil {
@@ -71,7 +71,7 @@ func (a *apiServer) serveShell(w http.ResponseWriter, r *http.Request) {
 }
 
 // shellOf checks a request for a node's shell. A node's root can do anything, so no role can grant it.
-func (a *apiServer) shellOf(ctx context.Context, node string) (*simulated.Runtime, error) {
+func (a *apiServer) shellOf(ctx context.Context, node string) (*simulator.Runtime, error) {
 	switch who, _ := request.UserFrom(ctx); {
 	case who == nil || !slices.Contains(who.GetGroups(), user.SystemPrivilegedGroup):
 		return nil, apierrors.NewForbidden(schema.GroupResource{}, "",

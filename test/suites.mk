@@ -43,7 +43,7 @@ LONG_TREES = ./test/... ./golden/cluster ./golden/replay ./golden/wire ./walkthr
 # These have quick unit tests that cost more to link than to run. The short suite reaches their code through a server.
 UNIT_TREES = ./api/auth/bootstrap/... ./api/discovery ./api/kinds/... ./api/oldest ./api/rest/internal/... ./api/stream ./api/wire \
 	./controllers/internal/workload ./controllers/scheduler \
-	$(addprefix ./controllers/kubelet/simulated/,etcddata internal/shell native/... podstore ssh) \
+	$(addprefix ./simulator/,etcddata internal/shell native/... podstore ssh) \
 	./golden/envtest ./internal/model/addons ./internal/model/netmodel/... ./internal/model/nodeos ./server/hostnet \
 	./walkthrough/classroom/scenario/... ./walkthrough/inspect/trace
 # These are in those trees, but belong to the short suite.
@@ -205,7 +205,7 @@ quick race fault linear fuzz: agents
 quick: ## Run go test ./..., which skips the tests that need bin/kuberow or kubectl; slow, despite its name
 	go test ./...
 
-RACED ?= ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./server/... ./walkthrough/... \
+RACED ?= ./sqlstore/... ./raftlog/... ./tables/... ./api/... ./controllers/... ./docker/... ./simulator/... ./server/... ./walkthrough/... \
 	./golden/... ./cli/... ./internal/... ./test/... ./hack/...
 race: ## Run the short tests of RACED with the race detector (needs a C compiler); FOCUS selects tests
 	CGO_ENABLED=1 $(FOCUSED) go test -race -vet=off -short -timeout 60m -run '$(FOCUS)' $(RACED)
@@ -217,7 +217,7 @@ linear: ## Check linearizability under faults for 30 minutes; KUBEROW_SEED repea
 	KUBEROW_CHAOS=40 KUBEROW_LINEAR=$${KUBEROW_LINEAR:-30m} go test -timeout 24h -count=1 -run 'TestLinearizability$$' -v ./raftlog
 
 FUZZTIME ?= 10s
-FUZZED ?= api api/auth api/wire controllers/kubelet/simulated/internal/images controllers/kubelet/simulated/internal/nginxconf controllers/kubelet/simulated/internal/shell walkthrough/inspect/importer walkthrough/inspect/importer/dump walkthrough/classroom/scenario/markup walkthrough/classroom/syllabus raftlog sqlstore walkthrough/classroom/lab golden/replay golden/internal/recording
+FUZZED ?= api api/auth api/wire simulator/internal/images simulator/internal/nginxconf simulator/internal/shell walkthrough/inspect/importer walkthrough/inspect/importer/dump walkthrough/classroom/scenario/markup walkthrough/classroom/syllabus raftlog sqlstore walkthrough/classroom/lab golden/replay golden/internal/recording
 fuzz: ## Run each fuzz target in FUZZED for FUZZTIME
 	@set -e; mkdir -p bin/fuzz; for pkg in $(FUZZED); do \
 		binary=$(CURDIR)/bin/fuzz/$$(echo $$pkg | tr / -).test; go test -c -fuzz Fuzz -o $$binary ./$$pkg; \

@@ -1,6 +1,6 @@
 // Package simulate has the annotations by which a person scripts what kuberow plays: simulated pods, and the nodes of its fleet.
 //
-// Purpose: one list, which the players read (controllers/kubelet/simulated, controllers/internal/node), the API warns from when a
+// Purpose: one list, which the players read (simulator, controllers/internal/node), the API warns from when a
 // key or a value is misspelt, and kuberow fail --help prints. Why here: all of these may import it, and it imports none of them.
 // The hard part is to warn of all that would be passed over in silence, and of nothing else. Nothing can be lost.
 package simulate

@@ -35,7 +35,7 @@ func TestWhichLaterPodTakesPrecedence(t *testing.T) {
 		{"", true, ""},
 		{started, true, "OutOfmemory"},
 	} {
-		w := simulator(t)
+		w := newSimulator(t)
 		w.put(nodes, fromYAML[corev1.Node]("metadata: {name: node-1}, status: {allocatable: {memory: 100Mi}}"))
 		pod := competitor("p", "60Mi", "spec: {"+selfPlaced+"}")
 		w.put(pods, pod)

@@ -137,7 +137,7 @@ func (w *world) wantWoken(change string, gr schema.GroupResource, before, after 
 }
 
 func TestWhichChangesWakeAPod(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	bound := podWith("", `volumes: [{name: a, persistentVolumeClaim: {claimName: data}},
 		{name: b, projected: {sources: [{clusterTrustBundle: {name: b, path: b}}]}}]`)
 	w.put(pods, bound)

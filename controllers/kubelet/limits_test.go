@@ -26,7 +26,7 @@ func TestNodeChecksAPodThatAClientBound(t *testing.T) {
 		{"resource that the node lacks", "alice", "hugepages-2Mi: 1", "node-1", "OutOfhugepages-2Mi"},
 		{"already checked by the scheduler", user.KubeScheduler, "cpu: 2", "node-1", ""},
 	} {
-		w := simulator(t)
+		w := newSimulator(t)
 		w.put(nodes, fromYAML[corev1.Node](`metadata: {name: node-1}, status: {allocatable: {cpu: 4, memory: 1}},
 			spec: {taints: [{key: a, effect: NoSchedule}]}`))
 		w.put(pods, setFields(podWith("resources: {requests: {cpu: 3, memory: 2}}", "nodeName: "+c.otherNode),

@@ -137,7 +137,7 @@ func TestUnusedVolumeNeedsNoPullOrWarning(t *testing.T) {
 
 // Two certificates are issued 20 minutes apart. Each is due for renewal after an hour, and expires after two.
 func TestEachCertificateIsRenewedAndExpiresOnce(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.project(certificateSource,
 		*fromYAML[corev1.VolumeProjection]("podCertificate: {keyType: ED25519, keyPath: key}"))
 	w.sign("Issued", "first")
@@ -162,7 +162,7 @@ func TestRetryAndRenewalDoNotDelayEachOther(t *testing.T) {
 		time.Minute:             10 * time.Second, // the retry
 		time.Hour - time.Second: time.Second,      // the renewal
 	} {
-		w := simulator(t)
+		w := newSimulator(t)
 		w.putSecret("a", "b")
 		w.project(certificateSource, *fromYAML[corev1.VolumeProjection]("secret: {name: s}"))
 		w.sign("Issued", "first")

@@ -78,7 +78,7 @@ func TestPodCertificateIsIssuedAndRefreshed(t *testing.T) {
 
 func TestSimulatedPodWaitsForItsCertificate(t *testing.T) {
 	for decision, want := range map[string]bool{"Issued": true, "Denied": false, "Failed": false} {
-		w := simulator(t)
+		w := newSimulator(t)
 		w.project(certificateSource)
 		n := w.sign(decision, "first")
 		w.pass("p", time.Minute)

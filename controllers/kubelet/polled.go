@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/controllers/kubelet/internal/simapi"
+	"kuberow/controllers/kubelet/simapi"
 )
 
 // polled is the driver of a Simulator. What takes time is started by one sync, and collected by a later one after a

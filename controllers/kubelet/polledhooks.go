@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/controllers/kubelet/internal/simapi"
+	"kuberow/controllers/kubelet/simapi"
 )
 
 // The hooks and the termination of simulated containers. They follow hooks.go and terminate.go, but keep their

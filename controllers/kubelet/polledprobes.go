@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/controllers/kubelet/internal/simapi"
+	"kuberow/controllers/kubelet/simapi"
 )
 
 // Probes run inside sync, which acts on their results at once.

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
+	"kuberow/simulator"
 )
 
 // earlierWorld is a history with one revision.
@@ -46,7 +46,7 @@ func TestRestoredContainerKeepsItsVariablesIfTheyAreRetained(t *testing.T) {
 		fill(s.world, "old")
 		s.run(time.Second)
 		fill(s.world, "new")
-		restarted := must(simulated.Open(t.Context(), simulated.Config{Clock: s.clock, Reader: s.world}))
+		restarted := must(simulator.Open(t.Context(), simulator.Config{Clock: s.clock, Reader: s.world}))
 		t.Cleanup(func() { _ = restarted.Close(context.Background()) }) // there is no store
 		s.start(restarted, func(c *kubelet.Config) { c.History = earlierWorld{fill(newWorld(t), "old"), revision} })
 		s.run(time.Second)

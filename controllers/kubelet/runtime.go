@@ -12,7 +12,7 @@ import (
 
 // Runtime runs sandboxes and containers for one or more nodes. It is modelled
 // on the CRI's RuntimeService and ImageService, cut to what the kubelet here
-// needs; docker/ and controllers/kubelet/simulated implement it. Calls may take long and must obey ctx.
+// needs; docker/ and simulator implement it. Calls may take long and must obey ctx.
 type Runtime interface {
 	// Name is what container IDs start with and nodes report: docker, simulated.
 	Name() string

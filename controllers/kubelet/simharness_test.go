@@ -17,13 +17,13 @@ import (
 	"kuberow/api/stream"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
+	"kuberow/simulator"
 )
 
 // simulation runs one simulated pod, named p, whose main container is named c.
 type simulation struct {
 	*world
-	runtime   *simulated.Runtime
+	runtime   *simulator.Runtime
 	keepReady bool
 	exercise  bool
 	syncs     int
@@ -55,7 +55,7 @@ func shell(script string) string {
 
 // restart replaces the kubelet and the simulator.
 func (s *simulation) restart() {
-	r, err := simulated.Open(s.t.Context(), simulated.Config{
+	r, err := simulator.Open(s.t.Context(), simulator.Config{
 		Clock: s.clock, Reader: s.world, KeepReady: s.keepReady, Cluster: &s.cluster, RepeatScripts: s.exercise,
 	})
 	if err != nil {

@@ -14,14 +14,14 @@ import (
 	"kuberow/api/simulate"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
+	"kuberow/simulator"
 )
 
-func openSimulated(c clock.PassiveClock, reader kinds.Reader) (*simulated.Runtime, error) {
-	return simulated.Open(context.Background(), simulated.Config{Clock: c, Reader: reader, KeepReady: true})
+func openSimulated(c clock.PassiveClock, reader kinds.Reader) (*simulator.Runtime, error) {
+	return simulator.Open(context.Background(), simulator.Config{Clock: c, Reader: reader, KeepReady: true})
 }
 
-func simulator(t *testing.T) *world {
+func newSimulator(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(t)
 	r, err := openSimulated(w.clock, w)
@@ -34,7 +34,7 @@ func simulator(t *testing.T) *world {
 
 // A simulated pod goes from bound to running and ready with one write.
 func TestSimulatedOneWrite(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.put(pods, newPod("a"))
 	if n := w.step("a"); n != 1 {
 		t.Fatalf("%d writes, want 1", n)
@@ -64,7 +64,7 @@ func TestSimulatedOneWrite(t *testing.T) {
 
 // A pod that a Job owns ends after a moment with success.
 func TestSimulatedJobPod(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	yes := true
 	w.put(pods, newPod("j", func(p *corev1.Pod) {
 		p.OwnerReferences = []metav1.OwnerReference{{Kind: "Job", Name: "j", Controller: &yes}}
@@ -87,7 +87,7 @@ func TestSimulatedJobPod(t *testing.T) {
 
 // A crash loop: restarted at once, then after 10 s, then after 20.
 func TestSimulatedCrashLoop(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.put(pods, newPod("c", func(p *corev1.Pod) { p.Annotations = map[string]string{simulate.ExitCode: "3"} }))
 	w.settle("c")
 	w.pass("c", time.Second)
@@ -120,9 +120,9 @@ func TestSimulatedCrashLoop(t *testing.T) {
 
 // An image that does not exist is told in the words of a real node, and tried again; once it exists the pod runs.
 func TestSimulatedMissingImage(t *testing.T) {
-	w := simulator(t)
-	w.put(configMaps, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: simulated.RegistryNamespace, Name: simulated.Registry},
-		Data: map[string]string{simulated.Missing: "nginx:1"}})
+	w := newSimulator(t)
+	w.put(configMaps, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: simulator.RegistryNamespace, Name: simulator.Registry},
+		Data: map[string]string{simulator.Missing: "nginx:1"}})
 	w.put(pods, newPod("m"))
 	w.settle("m")
 	waiting := func() corev1.ContainerStateWaiting {
@@ -149,7 +149,7 @@ func TestSimulatedMissingImage(t *testing.T) {
 	if d := cmp.Diff(want, w.events); d != "" {
 		t.Errorf("events (-want +got):\n%s", d)
 	}
-	w.drop(configMaps, simulated.RegistryNamespace, simulated.Registry)
+	w.drop(configMaps, simulator.RegistryNamespace, simulator.Registry)
 	w.pass("m", 10*time.Second)
 	if got := w.pod("m").Status.Phase; got != corev1.PodRunning {
 		t.Errorf("phase %s though the image exists now", got)
@@ -158,7 +158,7 @@ func TestSimulatedMissingImage(t *testing.T) {
 
 // ready-delay holds readiness back, with one write when it comes.
 func TestSimulatedReadyDelay(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.put(pods, newPod("r", func(p *corev1.Pod) { p.Annotations = map[string]string{simulate.ReadyDelay: "5s"} }))
 	w.settle("r")
 	p := w.pod("r")
@@ -176,7 +176,7 @@ func TestSimulatedReadyDelay(t *testing.T) {
 
 // A liveness probe that fails three times has its container killed and started again.
 func TestSimulatedLiveness(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.put(pods, newPod("l", func(p *corev1.Pod) {
 		p.Annotations = map[string]string{simulate.ProbeFailsAfter: "20s"}
 		p.Spec.Containers[0].LivenessProbe = &corev1.Probe{PeriodSeconds: 10, FailureThreshold: 3}
@@ -197,7 +197,7 @@ func TestSimulatedLiveness(t *testing.T) {
 
 // A start delay keeps the pod pending, with a status that says so.
 func TestSimulatedStartDelay(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.put(pods, newPod("s", func(p *corev1.Pod) { p.Annotations = map[string]string{simulate.StartDelay: "5s"} }))
 	w.settle("s")
 	p := w.pod("s")
@@ -213,7 +213,7 @@ func TestSimulatedStartDelay(t *testing.T) {
 
 // A deleted pod is stopped, told to have ended, and removed from the API.
 func TestSimulatedDelete(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.put(pods, newPod("d"))
 	w.settle("d")
 	w.remove("d", 30)
@@ -233,7 +233,7 @@ func TestSimulatedDelete(t *testing.T) {
 // A node that is cut off, or has no runtime, leaves its pods alone: one that is deleted meanwhile ends when the node is back.
 func TestALostNodeLeavesItsPods(t *testing.T) {
 	for _, how := range []string{simulate.Silent, simulate.NotReady} {
-		w := simulator(t)
+		w := newSimulator(t)
 		w.put(pods, newPod("l"))
 		w.settle("l")
 		name := w.pod("l").Spec.NodeName
@@ -263,7 +263,7 @@ func TestSimulatedSlowStop(t *testing.T) {
 		after time.Duration
 		code  int32
 	}{30: {20 * time.Second, 0}, 5: {5 * time.Second, 137}} {
-		w := simulator(t)
+		w := newSimulator(t)
 		w.put(pods, newPod("s", func(p *corev1.Pod) { p.Annotations = map[string]string{simulate.StopDelay: "20s"} }))
 		w.settle("s")
 		w.remove("s", grace)
@@ -282,7 +282,7 @@ func TestSimulatedSlowStop(t *testing.T) {
 
 // After a restart of the server the same containers go on, with the same addresses.
 func TestSimulatedAdoption(t *testing.T) {
-	w := simulator(t)
+	w := newSimulator(t)
 	w.put(pods, newPod("a", func(p *corev1.Pod) {
 		p.Spec.InitContainers = []corev1.Container{{Name: "i", Image: "busybox:1"}}
 		p.Annotations = map[string]string{simulate.ExitTimes: "1", simulate.ExitCode: "1"}
@@ -316,7 +316,7 @@ func TestSimulatedAdoption(t *testing.T) {
 
 func BenchmarkSimulatedPod(b *testing.B) {
 	t := &testing.T{}
-	w := simulator(t)
+	w := newSimulator(t)
 	b.Cleanup(w.k.Stop)
 	names := make([]string, b.N)
 	for i := range names {

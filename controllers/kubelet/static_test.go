@@ -13,16 +13,16 @@ import (
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/core"
 	"kuberow/api/simulate"
-	"kuberow/controllers/kubelet/internal/simapi"
-	"kuberow/controllers/kubelet/simulated"
+	"kuberow/controllers/kubelet/simapi"
 	"kuberow/internal/model/nodeos"
+	"kuberow/simulator"
 )
 
 var coreKinds = must(kinds.NewRegistry(core.Resources()...))
 
 // machine is a simulator on which a test controls the kubelet service of node-1.
 type machine struct {
-	*simulated.Runtime
+	*simulator.Runtime
 	w       *world
 	service nodeos.Kubelet
 	changed []string

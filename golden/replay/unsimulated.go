@@ -16,11 +16,11 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/golden/internal/recording"
 	"kuberow/golden/wire"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
+	"kuberow/simulator"
 	"kuberow/walkthrough/inspect/diagnose"
 )
 
@@ -168,7 +168,7 @@ func (s *session) findUnsimulated(ctx context.Context, w *waitWatch) error {
 				continue
 			}
 			// Helm watches all that it has written, even the Jobs that it does not wait for.
-			if slices.Contains(named, o) || pod.Annotations[simulated.HelmHook] != "" || s.hasNoOtherProblem(ctx) {
+			if slices.Contains(named, o) || pod.Annotations[simulator.HelmHook] != "" || s.hasNoOtherProblem(ctx) {
 				name := strings.TrimSuffix(o.resource, "s") + "/" + o.name
 				return fmt.Errorf(unsimulatedRemedy, name, screen.Plain(s.run.Hide(reason)), simulate.ExitCode)
 			}

@@ -20,7 +20,7 @@ var parts = map[string][]string{
 		"api/kinds", "api/admission", "api/auth", "api/crd", "api/aggregation", "api/discovery", "api/openapi",
 		"api/stream", "api/etcd", "api/encryption", "controllers", "internal/model", "server/hostnet", "server/metrics",
 	},
-	"Simulator":      {"controllers/kubelet/simulated", "api/simulate"},
+	"Simulator":      {"simulator", "api/simulate"},
 	"Teaching tools": {"walkthrough"},
 	"Testing tools":  {"golden", "api/oldest", "api/traffic"},
 	"": {

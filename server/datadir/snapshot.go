@@ -16,11 +16,11 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
-	"kuberow/controllers/kubelet/simulated/etcddata"
 	"kuberow/internal/base/atomicfile"
 	"kuberow/internal/base/dbfile"
 	"kuberow/internal/base/gitignore"
 	"kuberow/raftlog"
+	"kuberow/simulator/etcddata"
 	"kuberow/sqlstore"
 )
 

@@ -24,8 +24,8 @@ import (
 	"kuberow/api/wire"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/server/settings"
+	"kuberow/simulator/podstore"
 	"kuberow/sqlstore"
 )
 

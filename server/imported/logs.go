@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/server/datadir"
+	"kuberow/simulator/podstore"
 )
 
 // Logs serves the container logs that were imported.

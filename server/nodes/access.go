@@ -13,10 +13,10 @@ import (
 	"kuberow/api/kubeletclient"
 	"kuberow/api/stream"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/server/hostnet"
 	"kuberow/server/imported"
 	"kuberow/server/settings"
+	"kuberow/simulator"
 	"kuberow/sqlstore"
 )
 
@@ -51,7 +51,7 @@ type Access struct {
 	Starting []string // those that a start waits for
 
 	Usage       func(context.Context, []types.UID) ([]kubelet.ContainerUsage, error)
-	Shell       func() (*simulated.Runtime, error)
+	Shell       func() (*simulator.Runtime, error)
 	Gateway     func() (*hostnet.Gateway, error)
 	PolicyError func() error // why network policies are not enforced, or nil
 }

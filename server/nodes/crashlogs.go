@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated/podstore"
+	"kuberow/simulator/podstore"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/server/hostnet"
+	"kuberow/simulator"
 )
 
 // flushTimeout bounds the storing of simulated volumes and logs at the end of a term.
@@ -18,7 +18,7 @@ const flushTimeout = 5 * time.Second
 // Leader holds what runs only while this member leads. Each pointer is nil at other times.
 type Leader struct {
 	Kubelet   atomic.Pointer[kubelet.Kubelet]
-	Simulator atomic.Pointer[simulated.Runtime] // nil on Docker
+	Simulator atomic.Pointer[simulator.Runtime] // nil on Docker
 	Runner    atomic.Pointer[controllers.Runner]
 	gateway   atomic.Pointer[hostnet.Gateway]
 	endpoints atomic.Pointer[kubeletEndpoints] // nil unless pods run on Docker
@@ -33,8 +33,8 @@ func (l *Leader) Wake(name string, key controllers.Key) {
 
 // AnnounceJump tells the simulator how many seconds of a clock move are left.
 func (l *Leader) AnnounceJump(seconds int64) {
-	if simulator := l.Simulator.Load(); simulator != nil {
-		simulator.Jump(time.Duration(seconds) * time.Second)
+	if runtime := l.Simulator.Load(); runtime != nil {
+		runtime.Jump(time.Duration(seconds) * time.Second)
 	}
 }
 
@@ -43,13 +43,13 @@ func (l *Leader) StopPods(log *slog.Logger) {
 	if k := l.Kubelet.Swap(nil); k != nil {
 		k.Stop()
 	}
-	simulator := l.Simulator.Swap(nil)
-	if simulator == nil {
+	runtime := l.Simulator.Swap(nil)
+	if runtime == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
 	defer cancel()
-	if err := simulator.Close(ctx); err != nil {
+	if err := runtime.Close(ctx); err != nil {
 		log.Warn("the latest changes to the volumes and logs of simulated pods were not stored", "error", err)
 	}
 }

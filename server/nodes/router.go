@@ -16,10 +16,10 @@ import (
 
 	"kuberow/api/stream"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
-	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/server/imported"
 	"kuberow/server/settings"
+	"kuberow/simulator"
+	"kuberow/simulator/podstore"
 )
 
 var errStarting error = apierrors.NewServiceUnavailable("the nodes are starting; try again in a moment")
@@ -105,12 +105,12 @@ func (r kubeletRouter) usage(ctx context.Context, pods []types.UID) ([]kubelet.C
 	return reporter.Usage(ctx, pods)
 }
 
-func (r kubeletRouter) shell() (*simulated.Runtime, error) {
-	simulator := r.leader.Simulator.Load()
-	if simulator == nil || r.leader.Kubelet.Load() == nil {
+func (r kubeletRouter) shell() (*simulator.Runtime, error) {
+	runtime := r.leader.Simulator.Load()
+	if runtime == nil || r.leader.Kubelet.Load() == nil {
 		return nil, r.absent
 	}
-	return simulator, nil
+	return runtime, nil
 }
 
 // importedRouter serves the logs that were imported, and never connects to an address of the source.

@@ -14,15 +14,15 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
-	"kuberow/controllers/kubelet/simulated"
-	"kuberow/controllers/kubelet/simulated/etcddata"
-	"kuberow/controllers/kubelet/simulated/native"
-	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/internal/base/wakeup"
 	"kuberow/internal/model/nodeos"
 	"kuberow/server/clock"
 	"kuberow/server/internal/plane"
 	"kuberow/server/settings"
+	"kuberow/simulator"
+	"kuberow/simulator/etcddata"
+	"kuberow/simulator/native"
+	"kuberow/simulator/podstore"
 	"kuberow/sqlstore"
 )
 
@@ -82,20 +82,20 @@ func (s *simulatedNodes) Lead(ctx context.Context, t *Term, o controllers.Option
 	if err := s.record(ctx, t); err != nil {
 		return nil, err
 	}
-	simulator, err := s.open(ctx, t)
-	t.Leader.Simulator.Store(simulator)
+	runtime, err := s.open(ctx, t)
+	t.Leader.Simulator.Store(runtime)
 	if err != nil {
 		return nil, err
 	}
-	t.startGateway(ctx, simulator)
-	k, err := t.startKubelet(ctx, simulator)
+	t.startGateway(ctx, runtime)
+	k, err := t.startKubelet(ctx, runtime)
 	if err != nil {
 		return nil, err
 	}
 	o = t.withFleet(ctx, o, k)
 	ofKubelet := []controllers.Controller{k.Controller()}
 	if s.config.SystemPods {
-		o.Fleet.Kubelet = simulator.NodeKubelet
+		o.Fleet.Kubelet = runtime.NodeKubelet
 		addOns := plane.AddOns{
 			ControlPlane: s.config.ControlPlaneNode(), PodRange: s.config.ClusterCIDR,
 			Cluster: t.Cluster, All: s.config.AddOns, SmallRequests: s.smallRequests(),
@@ -136,13 +136,13 @@ func (s *simulatedNodes) record(ctx context.Context, t *Term) error {
 	return t.recordSimulated(ctx, last)
 }
 
-func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime, error) {
+func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulator.Runtime, error) {
 	mode, err := t.simulationMode(ctx)
 	if err != nil {
 		return nil, err
 	}
 	keepReady := mode == settings.SimulateReady
-	config := simulated.Config{
+	config := simulator.Config{
 		Clock: t.Clock, Logger: t.Log, Store: t.Pods, Turn: t.Turn,
 		Cluster: t.Cluster, PodCIDR: s.config.ClusterCIDR,
 		Reader: t.API.Reader(), Tokens: t.issueToken, API: t.Handler,
@@ -177,15 +177,15 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulated.Runtime,
 		config.ScratchFile = filepath.Join(s.config.DataDir, scratchFile)
 	}
 	if s.config.Mode == settings.Deterministic { // its clock does not move while the machine sleeps
-		return simulated.Open(ctx, config)
+		return simulator.Open(ctx, config)
 	}
 	var sleep wakeup.SleepDetector
 	config.Slept = sleep.Take
-	simulator, err := simulated.Open(ctx, config)
+	runtime, err := simulator.Open(ctx, config)
 	if err == nil {
-		t.Go(func() { sleep.Watch(ctx, simulator.Advance) })
+		t.Go(func() { sleep.Watch(ctx, runtime.Advance) })
 	}
-	return simulator, err
+	return runtime, err
 }
 
 // smallRequests reports whether these are a scenario's nodes with one CPU, which kubeadm's requests would nearly fill.

@@ -14,12 +14,12 @@ import (
 	"kuberow/api/auth"
 	"kuberow/api/kinds"
 	"kuberow/controllers"
-	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/docker/dockerhost"
 	"kuberow/raftlog"
 	"kuberow/server/imported"
 	"kuberow/server/internal/plane"
 	"kuberow/server/settings"
+	"kuberow/simulator/podstore"
 	"kuberow/sqlstore"
 )
 

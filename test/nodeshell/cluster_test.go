@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"kuberow/controllers/kubelet/simulated/ssh"
 	"kuberow/internal/model/nodeos"
+	"kuberow/simulator/ssh"
 	"kuberow/test/e2e"
 )
 

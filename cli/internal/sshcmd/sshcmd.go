@@ -18,9 +18,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/kubectl/pkg/cmd/util/editor"
 
-	"kuberow/controllers/kubelet/simulated/ssh"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/model/nodeos"
+	"kuberow/simulator/ssh"
 )
 
 // Command returns kuberow ssh without its flags and its RunE.

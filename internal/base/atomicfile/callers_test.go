@@ -12,8 +12,8 @@ import (
 
 // otherRenames lists the files and folders that may rename a file, each with the reason why Write does not fit.
 var otherRenames = map[string]string{
-	"walkthrough/classroom/scenario/resume.go":  "moves a saved attempt into an empty folder",
-	"controllers/kubelet/simulated/":            "the simulated file system is in memory",
+	"walkthrough/classroom/scenario/resume.go": "moves a saved attempt into an empty folder",
+	"simulator/":                                "the simulated file system is in memory",
 	"docker/internal/agent/volume/atomic.go":    "switches a volume's ..data link, as the kubelet does",
 	"docker/internal/agent/volume/logs.go":      "rotates logs, and stays inside an os.Root",
 	"test/":                                     "test tools",

@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/api/admission"
-	"kuberow/controllers/kubelet/simulated"
+	"kuberow/simulator"
 )
 
 // rememberedCommands bounds the concurrent commands that are known to have had their hint.
@@ -23,12 +23,12 @@ const rememberedCommands = 64
 
 // Workloads warns when a workload gets a program that will not run. A command gets one such hint, and a second if a
 // later program is assumed to exit with 0. Unless interactive is set, it gets only that kind.
-// simulator returns nil unless pods are simulated. remedy completes "To run it,".
-func Workloads(simulator func() *simulated.Runtime, remedy string, interactive bool) admission.Plugin {
+// runtimeOf returns nil unless pods are simulated. remedy completes "To run it,".
+func Workloads(runtimeOf func() *simulator.Runtime, remedy string, interactive bool) admission.Plugin {
 	var mu sync.Mutex                     // Helm creates objects concurrently
 	warned := lru.New(rememberedCommands) // whether the command's last hint was about an assumed success
 	return admission.Plugin{Name: "WorkloadHints", Validate: func(a *admission.Attributes) error {
-		pods := simulator()
+		pods := runtimeOf()
 		isWorkload := podsecurity.DefaultPodSpecExtractor{}.HasPodSpec(a.Resource.GroupResource())
 		if pods == nil || !isWorkload || a.Object == nil || a.DryRun || a.Subresource != "" || !Wanted(a.Agent) {
 			return nil
@@ -43,7 +43,7 @@ func Workloads(simulator func() *simulated.Runtime, remedy string, interactive b
 			return nil
 		}
 		added := newAssumptions(a, pods)
-		success := slices.IndexFunc(added, func(one simulated.Assumption) bool {
+		success := slices.IndexFunc(added, func(one simulator.Assumption) bool {
 			return !one.Partial && slices.Contains(tasks, one.Container)
 		})
 		if len(added) == 0 || onlySuccess && success < 0 {
@@ -78,13 +78,13 @@ func assumedTasks(workload runtime.Object) (names []string) {
 
 func needsVerdict(workload runtime.Object) bool {
 	template, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(workload)
-	hook := cmp.Or(template.Annotations[simulated.HelmHook], hookOfJob(workload))
-	return spec.RestartPolicy != corev1.RestartPolicyAlways && simulated.NeedsVerdict(hook, isJob(workload))
+	hook := cmp.Or(template.Annotations[simulator.HelmHook], hookOfJob(workload))
+	return spec.RestartPolicy != corev1.RestartPolicyAlways && simulator.NeedsVerdict(hook, isJob(workload))
 }
 
 // newAssumptions leaves out what was already assumed before an update.
-func newAssumptions(a *admission.Attributes, pods *simulated.Runtime) []simulated.Assumption {
-	predict := func(object runtime.Object) []simulated.Assumption {
+func newAssumptions(a *admission.Attributes, pods *simulator.Runtime) []simulator.Assumption {
+	predict := func(object runtime.Object) []simulator.Assumption {
 		_, spec, _ := podsecurity.DefaultPodSpecExtractor{}.ExtractPodSpec(object)
 		if spec == nil {
 			return nil
@@ -100,7 +100,7 @@ func newAssumptions(a *admission.Attributes, pods *simulated.Runtime) []simulate
 		return after
 	}
 	for _, old := range predict(a.Old) {
-		after = slices.DeleteFunc(after, func(now simulated.Assumption) bool {
+		after = slices.DeleteFunc(after, func(now simulator.Assumption) bool {
 			return now.Container == old.Container && now.Image == old.Image && now.What == old.What
 		})
 	}
@@ -111,7 +111,7 @@ func newAssumptions(a *admission.Attributes, pods *simulated.Runtime) []simulate
 // the assumed results, which the pod's event has too, unless one is an exit code.
 const maxHintWords = 30
 
-func describeAssumption(workload runtime.Object, a simulated.Assumption, remedy string) string {
+func describeAssumption(workload runtime.Object, a simulator.Assumption, remedy string) string {
 	remedy = ". To run it, " + remedy
 	subject := "the image " + a.Image
 	if a.What != "" { // it may quote a script, with line breaks
@@ -127,7 +127,7 @@ func describeAssumption(workload runtime.Object, a simulated.Assumption, remedy 
 }
 
 // outcome lists only what matters to this container.
-func outcome(workload runtime.Object, a simulated.Assumption) string {
+func outcome(workload runtime.Object, a simulator.Assumption) string {
 	if a.Partial {
 		return "it is assumed to succeed"
 	}
@@ -173,7 +173,7 @@ func outcome(workload runtime.Object, a simulated.Assumption) string {
 
 func hookOfJob(workload runtime.Object) string {
 	if job, ok := workload.(*batchv1.Job); ok {
-		return job.Annotations[simulated.HelmHook]
+		return job.Annotations[simulator.HelmHook]
 	}
 	return ""
 }

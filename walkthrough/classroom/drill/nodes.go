@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"kuberow/controllers/kubelet/simulated/ssh"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/model/nodeos"
 	"kuberow/server/datadir"
+	"kuberow/simulator/ssh"
 	"kuberow/walkthrough/inspect/ripple"
 )
 

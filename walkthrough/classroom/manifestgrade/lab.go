@@ -7,9 +7,9 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
-	"kuberow/controllers/kubelet/simulated"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/model/imagemodel"
+	"kuberow/simulator"
 	"kuberow/walkthrough/classroom/internal/criteria"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/classroom/play"
@@ -33,7 +33,7 @@ type Lab struct {
 }
 
 func (l *Lab) descriptionOf(image string) *imagemodel.Description {
-	return simulated.DescriptionOf(image, l.Images)
+	return simulator.DescriptionOf(image, l.Images)
 }
 
 func (l *Lab) hidesCommands() bool {

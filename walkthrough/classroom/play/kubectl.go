@@ -18,8 +18,8 @@ import (
 	"k8s.io/kubectl/pkg/cmd"
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 
-	"kuberow/controllers/kubelet/simulated/native/kubectl"
 	"kuberow/server"
+	"kuberow/simulator/native/kubectl"
 	"kuberow/walkthrough/internal/cmdline"
 )
 

@@ -17,10 +17,10 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"kuberow/controllers/kubelet/simulated/ssh"
 	"kuberow/internal/base/shellword"
 	"kuberow/internal/model/nodeos"
 	"kuberow/server"
+	"kuberow/simulator/ssh"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/classroom/scenario/format"
 )

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"sync"
 
-	"kuberow/controllers/kubelet/simulated/ssh"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/shellword"
 	"kuberow/internal/model/nodeos"
+	"kuberow/simulator/ssh"
 )
 
 // maxOutput is how much of the end of a command's output is kept.

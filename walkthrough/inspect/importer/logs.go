@@ -15,8 +15,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/api/wire"
-	"kuberow/controllers/kubelet/simulated/podstore"
 	"kuberow/server/datadir"
+	"kuberow/simulator/podstore"
 	"kuberow/sqlstore"
 	"kuberow/walkthrough/inspect/redact"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kuberow/controllers/kubelet/simulated/podstore"
+	"kuberow/simulator/podstore"
 )
 
 func TestLogs(t *testing.T) {
