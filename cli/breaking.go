@@ -11,13 +11,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/util/retry"
 
 	"kuberow/api/simulate"
 	"kuberow/server/datadir"
@@ -149,26 +147,12 @@ func (b *breakage) image(ctx context.Context, client kubernetes.Interface) error
 	if image == "" || b.how != "" || b.selector != "" {
 		return Usage("an image requires a name such as busybox:1.38, and accepts neither --how nor --selector")
 	}
-	maps := client.CoreV1().ConfigMaps(simulator.RegistryNamespace)
-	raced := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
-	err := retry.OnError(retry.DefaultRetry, raced, func() error {
-		m, err := maps.Get(ctx, simulator.Registry, metav1.GetOptions{})
-		fresh := apierrors.IsNotFound(err)
-		if err != nil && !fresh {
-			return err
-		}
-		list := slices.DeleteFunc(strings.Fields(m.Data[simulator.Missing]), func(s string) bool { return simulator.FullName(s) == image })
+	err := editRegistry(ctx, client, simulator.Missing, func(text string) (string, error) {
+		list := slices.DeleteFunc(strings.Fields(text), func(s string) bool { return simulator.FullName(s) == image })
 		if !b.undo {
 			list = append(list, b.name)
 		}
-		m.Data = map[string]string{simulator.Missing: strings.Join(list, "\n")}
-		if fresh {
-			m.ObjectMeta = metav1.ObjectMeta{Name: simulator.Registry}
-			_, err = maps.Create(ctx, m, metav1.CreateOptions{})
-			return err
-		}
-		_, err = maps.Update(ctx, m, metav1.UpdateOptions{})
-		return err
+		return strings.Join(list, "\n"), nil
 	})
 	if err != nil {
 		return err

@@ -38,7 +38,7 @@ func All() []*cobra.Command {
 		at(), diff(), fork(), export(), snapshotCommand(), clock(), compact(), controllersCommand(), clusterCommand(), memberCommand(), raftCommand(), fail(),
 		urlCommand(), testCommand(), roleCommand(), traceCommand(), importCommand(), drillCommand(), nodeCommand(), classCommand(),
 		etcdCommand(), envtestCommand(), check(), downCommand(), installCommand(), sshCommand(), version(),
-		diagnoseCommand(), uiCommand(), docsCommand(), stopCommand(),
+		diagnoseCommand(), uiCommand(), docsCommand(), stopCommand(), imageCommand(),
 	}
 }
 

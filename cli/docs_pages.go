@@ -27,6 +27,7 @@ var commandPages = map[string]string{
 	"fail":        "simulation",
 	"fork":        "history",
 	"history":     "history",
+	"image":       "simulation",
 	"import":      "import",
 	"install":     "gateway",
 	"kubectl":     "tutorial",

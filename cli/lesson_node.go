@@ -22,7 +22,7 @@ import (
 // call it too, as from .bashrc, so only commands that stay within the cluster are allowed.
 
 var (
-	nodeTools   = strings.Fields("clock diagnose diff history ripple sql trace why")
+	nodeTools   = strings.Fields("clock diagnose diff history image ripple sql trace why")
 	nodeActions = strings.Fields("check hint next reset solution")
 )
 

@@ -130,7 +130,7 @@ var groups = []struct{ title, commands string }{
 	{"See what the cluster stored, and why something fails:", "at diagnose diff history ripple sql trace ui watch why"},
 	{"Learn and teach:", "class docs drill lab lesson"},
 	{"Test clients and operators:", "envtest etcd replay role test wire"},
-	{"Simulate time and failures:", "clock controllers fail"},
+	{"Simulate time, failures and images:", "clock controllers fail image"},
 	{"Back up, copy and maintain:", "check compact export fork import snapshot"},
 	{"Add members and machines:", "cluster member node raft"},
 }

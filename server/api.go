@@ -217,7 +217,7 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	streams.Reader = reader
 	streams.Authorizer = authz
 	a.server.Guard(a.plane.Guard(a.keys.authn, authz), authz)
-	plugins = append(a.plane.Admission(options, plugins), a.policyWarning())
+	plugins = append(a.plane.Admission(options, plugins), a.descriptionCheck(), a.policyWarning())
 	if a.config.Hints {
 		plugins = append(plugins, hints.Plugin(hints.Features{
 			HostPorts:   a.config.Enables(settings.HostPortsController) && !a.config.Isolated,
@@ -229,11 +229,10 @@ func (a *apiServer) addAccessControl(streams *stream.Handler) error {
 	}
 	// A script is told too when a mistake would pass, but the output of lessons and recordings stays the same.
 	if a.config.Hints && (a.config.Interactive || a.config.CommandLine) {
-		plugins = append(plugins,
-			hints.Workloads(a.leader.Simulator.Load, a.wayToDocker(), a.config.Interactive), hints.Unenforced())
+		plugins = append(plugins, hints.Unenforced())
 	}
 	if a.config.Hints && a.config.Interactive {
-		plugins = append(plugins, hints.Nodes(a.config.Hosted))
+		plugins = append(plugins, hints.Workloads(a.leader.Simulator.Load, a.wayToDocker()), hints.Nodes(a.config.Hosted))
 	}
 	if a.versions != nil {
 		plugins = append(plugins, a.versions.Plugin())

@@ -9,11 +9,9 @@ import (
 
 func TestScriptsAreToldWhenAMistakeWouldPass(t *testing.T) {
 	const (
-		jobs     = "/apis/batch/v1/namespaces/default/jobs"
 		pods     = defaultNamespace + "pods"
 		services = defaultNamespace + "services"
 		task     = "[{name: t, image: 'python:3.12', command: [python, migrate.py]}]"
-		job      = "spec: {template: {spec: {restartPolicy: Never, containers: " + task + "}}}"
 		web      = "containers: [{name: c, image: nginx}]"
 		claim    = web + ", volumes: [{name: v, persistentVolumeClaim: {claimName: d}}]"
 		balancer = "type: LoadBalancer, ports: [{port: 80}]"
@@ -26,10 +24,6 @@ func TestScriptsAreToldWhenAMistakeWouldPass(t *testing.T) {
 	api.create(defaultNamespace+"persistentvolumeclaims",
 		"metadata: {name: d}\nspec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}")
 	for _, c := range []struct{ path, metadata, spec, want string }{
-		{jobs, "name: hook, annotations: {helm.sh/hook: pre-install}", job, "assumed to exit with 0"},
-		{jobs, "name: test, annotations: {helm.sh/hook: test}", job, ""},
-		{jobs, "name: plain", job, ""},
-		{pods, "name: init", "spec: {initContainers: " + task + ", " + web + "}", "assumed to exit with 0"},
 		{pods, "name: server", "spec: {containers: " + task + "}", ""},
 		{pods, "name: first", "spec: {nodeName: node-1, " + claim + "}", ""},
 		{pods, "name: beside", "spec: {nodeName: node-1, " + claim + "}", ""},
@@ -42,19 +36,6 @@ func TestScriptsAreToldWhenAMistakeWouldPass(t *testing.T) {
 		got := api.hintsFor(c.metadata, api.Post().AbsPath(c.path).SetHeader("Content-Type", "application/yaml").Body(body))
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got the hint %q, want %q", c.metadata, got, c.want)
-		}
-	}
-}
-
-func TestAnEarlierHintDoesNotHideAnAssumedSuccess(t *testing.T) {
-	api := startForHints(t, true)
-	api.hintsFor("apply", api.podRequest("server", "image: shop"))
-	for _, want := range []bool{true, false} {
-		body := []byte("metadata: {generateName: a}\n" +
-			"spec: {initContainers: [{name: i, image: migrate}], containers: [{name: c, image: nginx}]}")
-		request := api.Post().AbsPath(defaultNamespace+"pods").SetHeader("Content-Type", "application/yaml")
-		if got := api.hintsFor("apply", request.Body(body)); strings.Contains(got, "exit with 0") != want {
-			t.Errorf("got the hint %q, want one: %t", got, want)
 		}
 	}
 }

@@ -43,150 +43,26 @@ func (a rawAPI) podRequest(name, container string) *rest.Request {
 // The reference is the event that each pod gets when it runs.
 func TestWorkloadHintsAgreeWithEvents(t *testing.T) {
 	api := startForHints(t, true)
-	api.create(defaultNamespace+"configmaps", "metadata: {name: files}\ndata: {a.sh: sleep 999, b.sh: perl -v}")
-	var containers, hints []string
-	for _, image := range []string{"nginx", "debian", "example.com/shop:2", "shop:no-such-tag"} {
-		for _, rest := range []string{
-			"", "command: [sleep, infinity]", "command: [perl]", "args: [--serve]", `command: ["false"]`,
-			"command: [sh, -c, 'sleep 3; perl -v']", "command: [sh, -c, 'while true; do date; sleep 9; done']",
-			"command: [sh, /s/a.sh], volumeMounts: [{name: v, mountPath: /s}]",
-			"command: [sh, /s/b.sh], volumeMounts: [{name: v, mountPath: /s}]",
-			"command: [sleep, infinity], readinessProbe: {tcpSocket: {port: 1}}",
-			"command: [sleep, infinity], readinessProbe: {grpc: {port: 1}}",
-			"command: [sleep, infinity], readinessProbe: {exec: {command: [cat, /ready]}}",
-			"command: [sleep, infinity], lifecycle: {postStart: {exec: {command: [perl]}}}",
-			"volumeMounts: [{name: v, mountPath: /etc/nginx/conf.d}]",
-			"volumeMounts: [{name: v, mountPath: /usr/share/nginx/html}]",
-		} {
-			name := fmt.Sprint("p", len(hints))
-			container := fmt.Sprintf("image: %q, %s", image, rest)
-			hint := api.hintsFor(name, api.podRequest(name, container))
-			if hint != "" && (!strings.Contains(hint, image) || !strings.Contains(hint, "Docker")) {
-				t.Errorf("%s: the hint lacks the image or the remedy: %s", container, hint)
-			}
-			if len(strings.Fields(hint)) > 30 {
-				t.Errorf("%s: the hint is too long: %s", container, hint)
-			}
-			containers = append(containers, container)
-			hints = append(hints, hint)
+	api.create(defaultNamespace+"configmaps", "metadata: {name: files}")
+	api.create("/api/v1/namespaces/kube-system/configmaps",
+		"metadata: {name: simulated-registry}\ndata: {images: '[{name: cart, ports: [80]}]'}")
+	images := []string{"nginx", "debian", "example.com/shop:2", "shop:no-such-tag", "ngnix", "cart", "python"}
+	var hints []string
+	for i, image := range images {
+		name := fmt.Sprint("p", i)
+		hint := api.hintsFor(name, api.podRequest(name, fmt.Sprintf("image: %q", image)))
+		if hint != "" && (!strings.Contains(hint, image) || !strings.Contains(hint, "Docker")) {
+			t.Errorf("%s: the hint lacks the image or the remedy: %s", image, hint)
 		}
+		hints = append(hints, hint)
 	}
 	events, err := api.Get().AbsPath(defaultNamespace+"events").Param("fieldSelector", "reason=NotSimulated").
 		DoRaw(t.Context())
 	must(t, err)
 	for i, hint := range hints {
 		if assumed := strings.Contains(string(events), fmt.Sprintf(`"p%d"`, i)); assumed != (hint != "") {
-			t.Errorf("%s: has an event: %t; hint: %q", containers[i], assumed, hint)
+			t.Errorf("%s: has an event: %t; hint: %q", images[i], assumed, hint)
 		}
-	}
-}
-
-// Each container needs something that a trial lacks. The reference is again the events.
-func TestAWorkloadHintDoesNotGuessWhatTheClusterSupplies(t *testing.T) {
-	const (
-		site     = "image: nginx, volumeMounts: [{name: v, mountPath: /etc/nginx/conf.d/a.conf, subPath: %s}]"
-		template = "image: nginx, volumeMounts: [{name: v, mountPath: /etc/nginx/templates/a.conf.template, " +
-			"subPath: %s}]"
-		script = "image: shop, command: [sh, -c, '%s && sleep 999']"
-		secret = ", volumeMounts: [{name: s, mountPath: /s}]"
-		port   = "env: [{name: P, valueFrom: {secretKeyRef: {name: s, key: P}}}]"
-	)
-	api := startForHints(t, true)
-	api.create(defaultNamespace+"pods", "metadata: {name: api, labels: {a: a}}\n"+
-		"spec: {containers: [{name: c, image: httpd}]}")
-	api.create(defaultNamespace+"services", "metadata: {name: api}\nspec: {selector: {a: a}, ports: [{port: 80}]}")
-	api.create(defaultNamespace+"secrets", "metadata: {name: s}\nstringData: {P: '81', run: sleep 999}")
-	api.create(defaultNamespace+"configmaps", `metadata: {name: files}
-data:
-  proxy: "server { location / { proxy_pass http://api; } }"
-  weight: "upstream a { server api weight=9; }"
-  port: "server { listen ${P}; }"
-  link: "server { location / { proxy_pass http://${API_SERVICE_HOST}; } }"`)
-	for name, c := range map[string]struct{ container, sidecar, want string }{
-		"proxy":     {container: fmt.Sprintf(site, "proxy")},
-		"variable":  {container: fmt.Sprintf(template, "port") + ", " + port},
-		"env-from":  {container: fmt.Sprintf(template, "port") + ", envFrom: [{secretRef: {name: s}}]"},
-		"link":      {container: fmt.Sprintf(template, "link")},
-		"client":    {container: fmt.Sprintf(script, "wget -qO- api")},
-		"secret":    {container: fmt.Sprintf(script, "cat /s/P") + secret},
-		"token":     {container: fmt.Sprintf(script, "cat /var/run/secrets/kubernetes.io/serviceaccount/token")},
-		"expansion": {container: fmt.Sprintf(script, "echo $(A)") + ", env: [{name: A, value: a}]"},
-		"program":   {container: "image: shop, command: [/s/run]" + secret},
-		"database":  {container: "image: postgres"},
-		"failure":   {container: "image: shop, command: [sh, -c, 'exit 3']"},
-		"localhost": {container: fmt.Sprintf(script, "wget -qO- localhost || perl"), sidecar: "image: nginx"},
-		"probe": {
-			container: fmt.Sprintf(script, "true") + ", readinessProbe: {tcpSocket: {port: 80}}",
-			sidecar:   "image: nginx",
-		},
-
-		"weight": {container: fmt.Sprintf(site, "weight"), want: `the form of the nginx directive "server"`},
-		"image":  {container: "image: shop, args: [--port=$(P)], " + port + secret, want: "the image shop"},
-		"unused": {container: "image: debian, command: [sh, -c, perl], " + port + secret, want: "the program perl"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			api := rawAPI{t, api.Interface}
-			containers := "{name: c, " + c.container + "}"
-			if c.sidecar != "" {
-				containers = "{name: d, " + c.sidecar + "}, " + containers
-			}
-			request := api.Post().AbsPath("/apis/apps/v1/namespaces/default/replicasets")
-			hint := api.hintsFor(name, request.SetHeader("Content-Type", "application/yaml").Body(fmt.Appendf(nil, `
-metadata: {name: %s}
-spec: {selector: {matchLabels: {case: %[1]s}}, template: {metadata: {labels: {case: %[1]s}}, spec: {containers: [%s],
-  volumes: [{name: v, configMap: {name: files}}, {name: s, secret: {secretName: s, defaultMode: 0755}}]}}}`,
-				name, containers)))
-			started, assumed := api.outcomeOf("default", name)
-			if len(started) == 0 || assumed != (c.want != "") {
-				t.Fatalf("started: %v; has an event: %t", started, assumed)
-			}
-			if assumed != (hint != "") || !strings.Contains(hint, c.want) {
-				t.Errorf("got the hint %q, want %q", hint, c.want)
-			}
-		})
-	}
-}
-
-func TestAWorkloadHintSaysOnlyWhatApplies(t *testing.T) {
-	const (
-		probe   = "readinessProbe: {tcpSocket: {port: 80}}"
-		nonRoot = "securityContext: {runAsNonRoot: true}"
-	)
-	api := startForHints(t, true)
-	for name, c := range map[string]struct {
-		job        bool
-		spec, want string
-	}{
-		"plain": {spec: "containers: [{name: c, image: shop}]", want: "to exist and listen on every port."},
-		"everything": {spec: "containers: [{name: c, image: shop, " + probe + "}], " + nonRoot,
-			want: "to exist, be non-root, listen on every port and pass probes."},
-		"user": {spec: "containers: [{name: c, image: shop, securityContext: {runAsUser: 7}}], " + nonRoot,
-			want: "to exist and listen on every port."},
-		"ports": {spec: "containers: [{name: c, image: shop, ports: [{containerPort: 1}, {containerPort: 2}]}]",
-			want: "to exist and listen on its ports."},
-		"init": {spec: "initContainers: [{name: i, image: shop}], containers: [{name: c, image: nginx}]",
-			want: "to exist and exit with 0."},
-		"init-first": {
-			spec: "initContainers: [{name: i, image: debian, command: [perl]}], containers: [{name: c, image: shop}]",
-			want: "the program perl in debian"},
-		"job": {job: true, spec: "containers: [{name: c, image: debian, command: [perl]}]",
-			want: "the program perl in debian; the pod will wait as NotSimulated."},
-		"long": {spec: "containers: [{name: c, image: debian, command: [apt-get, purge, a, b, c, d, e, f, g, h]}]",
-			want: "run apt-get purge a b c d e f g h in debian. To run it"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			path := defaultNamespace + "pods"
-			spec := "{restartPolicy: Never, " + c.spec + "}"
-			if c.job {
-				path = "/apis/batch/v1/namespaces/default/jobs"
-				spec = "{template: {spec: " + spec + "}}"
-			}
-			body := fmt.Appendf(nil, "metadata: {name: %s}\nspec: %s", name, spec)
-			hint := api.hintsFor(name, api.Post().AbsPath(path).SetHeader("Content-Type", "application/yaml").Body(body))
-			if !strings.Contains(hint, c.want) || len(strings.Fields(hint)) > 30 {
-				t.Errorf("got %q, want at most 30 words with %q", hint, c.want)
-			}
-		})
 	}
 }
 
@@ -232,7 +108,7 @@ func TestHintsAreOnlyForPeople(t *testing.T) {
 		none(list(defaultNamespace + "pods"))
 
 		api.create(defaultNamespace+"configmaps", "metadata: {name: files}")
-		forPeople(api.hintsFor("1", api.podRequest("a", "image: shop, ports: [{containerPort: 81}]")), "port 81")
+		forPeople(api.hintsFor("1", api.podRequest("a", "image: shop, ports: [{containerPort: 81}]")), "of shop")
 		none(api.hintsFor("1", api.podRequest("b", "image: cart")))
 		none(patch(`{"metadata": {"labels": {"a": "b"}}}`))
 		forPeople(patch(`{"spec": {"containers": [{"name": "c", "image": "shop:2"}]}}`), "shop:2")

@@ -97,7 +97,7 @@ func (c *container) planExit() {
 }
 
 // pin stops the command from deciding when the container exits. An init container or a Job's container then succeeds
-// shortly after from, unless its result is unknown or a lab states another. Any other keeps running.
+// shortly after from, unless its result is unknown or a description states another. Any other keeps running.
 func (c *container) pin(from time.Time) {
 	if once, after := c.runsOnce(); once && !c.pinned && !c.hasUnknownResult() {
 		code, _ := c.describedExit()

@@ -40,7 +40,13 @@ func (c *container) entrypointArgument() string {
 	return spec.Args[0]
 }
 
-// isDescribed reports whether the container starts with the server that a lab describes. Otherwise its command runs,
+// mayRunSubcommand reports whether the first argument, such as sync or test, may mean something else to the entrypoint.
+func (c *container) mayRunSubcommand() bool {
+	argument := c.entrypointArgument()
+	return argument != "" && !isShell(argument)
+}
+
+// isDescribed reports whether the container starts with the server that a description states. Otherwise its command runs,
 // and the server takes over when that reaches a program of the image, which the simulator cannot run.
 func (c *container) isDescribed() bool {
 	return c.image.Description != nil && len(c.spec().Command)+len(c.spec().Args) == 0
@@ -80,14 +86,10 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 	command := c.loggedCommand(c.commandLine(config))
 	command.OnExit = c.commandExited
 	if c.isDescribed() {
-		command.Args = []string{"server"}
-		command.Program = servers.Described(c.image.Description)
-		c.guessed(imagemodel.Guess{Kind: imagemodel.DescribedProgram}, "")
+		command = c.describedCommand()
 	}
-	// A flag cannot be a program. A word such as sync or test may be a subcommand, so it gives no verdict.
-	argument := c.entrypointArgument()
-	mayBeSubcommand := argument != "" && !isShell(argument)
-	if strings.HasPrefix(argument, "-") || mayBeSubcommand && c.needsVerdict() {
+	// A flag cannot be a program, and a subcommand gives no verdict.
+	if strings.HasPrefix(c.entrypointArgument(), "-") || c.mayRunSubcommand() && c.rejectsGuess() {
 		command.Program = func(p *kernel.Process) int { return p.NotSimulated("the image %s", c.Image) }
 	}
 	if spec := config.Container; spec.Stdin || spec.TTY {
@@ -103,6 +105,33 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		return c.startFailed(err)
 	}
 	return nil
+}
+
+func (c *container) describedCommand() kernel.Command {
+	c.guessed(imagemodel.Guess{Kind: imagemodel.DescribedProgram}, "")
+	command := c.loggedCommand([]string{"server"})
+	command.Program = servers.Described(c.image.Description)
+	command.OnExit = c.unlessRetired(c.commandExited)
+	return command
+}
+
+// startDescribed starts the described server in place of a stand-in.
+func (c *container) startDescribed() {
+	c.replaced = false
+	c.assumed = ""
+	if _, err := c.processes.Start(c.describedCommand()); err != nil {
+		_ = c.startFailed(err) // the container's status shows the error
+	}
+}
+
+// unlessRetired ignores the exit of a stand-in that another one has replaced.
+func (c *container) unlessRetired(exited func(kernel.Exit)) func(kernel.Exit) {
+	own := c.processes
+	return func(e kernel.Exit) {
+		if c.processes == own {
+			exited(e)
+		}
+	}
 }
 
 // failsAsDatabase starts a command that fails if the container is a database without its required variables. One that
@@ -212,10 +241,11 @@ func (c *container) commandExited(e kernel.Exit) {
 		if !mayNotStart || !c.exitAsAssumed(imagemodel.GuessedSetting, what) {
 			c.fallBack(what)
 		}
-	case e.Assumed != "" && !interactive && !c.signaled && c.needsVerdict():
-		c.assumed = e.Assumed
+	case e.Assumed != "" && !interactive && !c.signaled && c.rejectsGuess():
 		c.awaitResult(e.Assumed)
-	case !interactive && !c.signaled && c.lacksImageFiles():
+	case !interactive && !c.signaled && c.mayRunSubcommand() && !c.isTask() && !c.pod.runtime.config.KeepReady:
+		c.fallBack("the image " + c.Image)
+	case !interactive && !c.signaled && c.lacksImageFiles() && c.rejectsGuess():
 		c.fallBack("the content of the image " + c.Image)
 	case e.Code != 0 && !interactive && !c.signaled && c.mayNeedImageFiles(c.log.lastLines(3)):
 		c.fallBack("the content of the image " + c.Image)
@@ -242,7 +272,7 @@ func (c *container) fallBack(what string) {
 	if c.exitAsDescribed(what) {
 		return
 	}
-	if c.needsVerdict() {
+	if c.rejectsGuess() {
 		c.awaitResult(what)
 		return
 	}
@@ -260,12 +290,12 @@ func (c *container) fallBack(what string) {
 			c.warnNotSimulated(what, "another runtime started the container, so it keeps running and has no result")
 		}
 	case !once && c.image.Description != nil:
-		c.notSimulated(what, "the command is assumed to start the lab's server, which "+c.image.Description.Listens())
+		c.notSimulated(what, "the command is assumed to start the described server, which "+c.image.Description.Listens())
 		c.standIn() // unpinned, so its probes can fail
 		return
 	case !once:
 		c.notSimulated(what, "the container keeps running and passes its probes")
-	case !c.pod.runtime.config.KeepReady: // a resumed run warns too: the first may not have come this far
+	case !c.pod.runtime.config.KeepReady: // Config.AssumeSuccess has accepted it
 		c.warnNotSimulated(what, "the container is assumed to succeed")
 	}
 	c.pin(c.now())
@@ -290,14 +320,11 @@ func (c *container) standIn() {
 	c.replaced = true
 	c.reportStandIn("container")
 	if c.processes.Main() != nil {
-		config := c.processes.ContainerConfig
-		config.SharePIDs = c.pod.pause
-		c.processes = c.pod.runtime.kernel.NewContainer(config)
-		c.usage = usageHistory{}
+		c.renewProcesses()
 	}
 	command := c.loggedCommand([]string{"simulated"})
 	command.Program = c.placeholder()
-	command.OnExit = func(e kernel.Exit) { c.exit(c.now(), e.Code, e.Reason) }
+	command.OnExit = c.unlessRetired(func(e kernel.Exit) { c.exit(c.now(), e.Code, e.Reason) })
 	if c.NotSimulated != "" { // a placeholder would exit with 0 on a signal
 		command.Program = machine.Idle
 	}
@@ -305,6 +332,14 @@ func (c *container) standIn() {
 		c.Message = err.Error()
 		c.exit(c.now(), 128, "StartError")
 	}
+}
+
+// renewProcesses lets the container start another main process, on the same files.
+func (c *container) renewProcesses() {
+	config := c.processes.ContainerConfig
+	config.SharePIDs = c.pod.pause
+	c.processes = c.pod.runtime.kernel.NewContainer(config)
+	c.usage = usageHistory{}
 }
 
 // maxReported limits the NotSimulated events of one container.

@@ -58,7 +58,7 @@ func (r *Runtime) lookupImage(spec *corev1.Pod, reference string) images.Image {
 			return image
 		}
 	}
-	return images.Described(reference, r.config.Images)
+	return images.Described(reference, r.descriptions)
 }
 
 func (r *Runtime) onControlPlane(spec *corev1.Pod) bool {

@@ -8,9 +8,12 @@
 // The first of these that applies decides when a container exits:
 //
 //  1. The pod's annotations (package kuberow/api/simulate).
-//  2. If the command is not simulated, or is not trivial and [Config.KeepReady] is set: an init container succeeds at
-//     once, a Job's container succeeds after a second, and any other keeps running. For test pods, see testpods.go.
-//  3. The command.
+//  2. With [Config.KeepReady], unless the command is trivial: an init container succeeds at once, a Job's container
+//     succeeds after a second, and any other keeps running. For test pods, see testpods.go.
+//  3. The command, as far as it is simulated.
+//  4. The description of the image (stated.go).
+//
+// Otherwise a server keeps running as a stand-in, and a container that must exit waits (verdict.go).
 //
 // Processes cannot be saved. After a restart, a fork or a change of leader, containers are restored from the pods'
 // status with the same IDs and addresses. Trivial commands are replayed from their start time and others start again.

@@ -15,6 +15,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/model/imagemodel"
 	"kuberow/simulator/internal/images"
 )
 
@@ -28,8 +29,8 @@ import (
 
 // Registry is the ConfigMap whose key Missing has the images that do not exist, one on a line.
 const (
-	Registry          = "simulated-registry"
-	RegistryNamespace = "kube-system"
+	Registry          = imagemodel.ConfigMapName
+	RegistryNamespace = imagemodel.ConfigMapNamespace
 	Missing           = "missing"
 )
 

@@ -45,6 +45,10 @@ type Config struct {
 	// AssumeExit, if set, can choose the exit code of a container whose outcome is unknown (see stated.go). It must not
 	// block or call the Runtime.
 	AssumeExit func(imagemodel.Guess) (code int, exits bool)
+	// AssumeSuccess, if set, is called for each init container outside Jobs and tests, and each Helm hook other than a
+	// test, whose result is unknown. If it returns true, the container succeeds instead of waiting, or keeps the exit
+	// code of a script that has run to its end. It must not block or call the Runtime.
+	AssumeSuccess func(image string) bool
 	// NeverReady, if set, selects the containers whose readiness probe fails. Their other probes still run.
 	NeverReady func(pod *corev1.Pod, container string) bool
 	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
@@ -54,8 +58,9 @@ type Config struct {
 	StandIn func(description string)
 	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
 	AssumeDownload func(host string) bool
-	// Images are the servers that a lab describes. They apply to containers without a command or arguments.
+	// Images are the descriptions of a lab. With Graded, those that the cluster stores are ignored.
 	Images imagemodel.Descriptions
+	Graded bool
 	// Guessed, if set, is called for each result that the simulator guesses. It must not block
 	// or call the Runtime.
 	Guessed func(imagemodel.Guess)
@@ -112,6 +117,8 @@ type Runtime struct {
 	reports    reportState
 	storage    storage
 	meter      meter
+
+	descriptions imagemodel.Descriptions // Config.Images, and then the stored ones
 }
 
 var _ interface {
@@ -142,6 +149,7 @@ func Open(ctx context.Context, config Config) (*Runtime, error) {
 	if err := r.load(ctx); err != nil {
 		return nil, fmt.Errorf("load the volumes of simulated pods: %w", err)
 	}
+	r.ReadDescriptions(ctx)
 	r.ctx, r.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if config.Nodes != nil {
 		if err := r.bootMachines(ctx); err != nil {

@@ -1,6 +1,6 @@
 package simulator
 
-// The exit of a container whose program did not run can be stated by a lab, or assumed by its grader.
+// The exit of a container whose program did not run can be stated by a description, or assumed by a grader.
 
 import (
 	"fmt"
@@ -16,35 +16,44 @@ func DescriptionOf(reference string, all imagemodel.Descriptions) *imagemodel.De
 	return images.Described(reference, all).Description
 }
 
-// isDescribedTask reports whether the container starts a described image that is no server, and is expected to exit.
+// isDescribedTask reports whether the container starts a described image, but not as a server.
 func (c *container) isDescribedTask() bool {
-	d := c.image.Description
-	return c.isDescribed() && len(d.Ports) == 0 && (d.ExitCode != nil || c.needsVerdict())
+	if !c.isDescribed() {
+		return false
+	}
+	_, exits := c.describedExit()
+	return exits || len(c.image.Description.Ports) == 0 && c.needsVerdict()
 }
 
-// describedExit returns the exit code that a lab states. An image with ports can also run tasks, such as a migration,
-// but its default command is the server.
+// describedExit returns the exit code that a description states. An image with ports can also run tasks, such as a
+// migration, but its default command is the server, unless a code is stated for all tasks.
 func (c *container) describedExit() (code int, stated bool) {
+	if code, stated := c.pod.runtime.descriptions.TaskExitCode(c.Image); stated && c.isTask() {
+		return code, true
+	}
 	d := c.image.Description
 	if d == nil || d.ExitCode == nil {
 		return 0, false
 	}
-	once, _ := c.runsOnce()
-	if isTask := once && !c.isDescribed(); !isTask && len(d.Ports) > 0 {
+	if hasOwnTask := c.isTask() && !c.isDescribed(); !hasOwnTask && len(d.Ports) > 0 {
 		return 0, false
 	}
 	return *d.ExitCode, true
 }
 
-// exitAsDescribed ends the container with the lab's exit code, if that applies.
+// exitAsDescribed ends the container with the stated exit code, if that applies.
 func (c *container) exitAsDescribed(what string) bool {
 	code, stated := c.describedExit()
 	if !stated || c.pinned || c.hasUnknownResult() {
 		return false
 	}
-	c.notSimulated(what, fmt.Sprint("the container exits with the lab's code ", code))
+	c.notSimulated(what, statedOutcome(code))
 	c.exitShortly(code)
 	return true
+}
+
+func statedOutcome(code int) string {
+	return fmt.Sprintf("the container exits with code %d, as stated for its image", code)
 }
 
 // mayComplete reports whether the container is a main one of a pod that does not restart it after a success.

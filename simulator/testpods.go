@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -14,17 +15,23 @@ import (
 
 // A client waits for the result of a test pod, so with [Config.SkippedTest] its commands decide that in every mode.
 
+// HelmHook is the annotation that lists the occasions on which Helm runs a pod or Job.
+const HelmHook = "helm.sh/hook"
+
 // podRole says what depends on a pod's result.
 type podRole struct {
-	isTest       bool // a Helm hook, the pod of one, or a standalone pod that runs its own commands to completion
-	needsVerdict bool // see verdict.go
+	isTest    bool // a Helm hook, the pod of one, or a standalone pod that runs its own commands to completion
+	isHook    bool // for any occasion; Helm waits for it to exit
+	isVerdict bool // a Job or a test, but no other hook; Config.AssumeSuccess does not apply to it
 }
 
 // roleOf must run outside the kernel. After an error, it returns the role of a plain Job's pod.
 func (r *Runtime) roleOf(ctx context.Context, pod *corev1.Pod) (role podRole, err error) {
+	if pod.Spec.RestartPolicy == corev1.RestartPolicyAlways {
+		return podRole{}, nil
+	}
 	endsTests := r.config.SkippedTest != nil
-	assumes := r.config.KeepReady
-	if pod.Spec.RestartPolicy == corev1.RestartPolicyAlways || assumes && !endsTests {
+	if r.config.KeepReady && !endsTests {
 		return podRole{}, nil
 	}
 	owner := metav1.GetControllerOfNoCopy(pod)
@@ -35,9 +42,20 @@ func (r *Runtime) roleOf(ctx context.Context, pod *corev1.Pod) (role podRole, er
 	}
 	mayBeServer := func(c corev1.Container) bool { return len(c.Command)+len(c.Args) == 0 || len(c.Ports) > 0 }
 	isTask := owner == nil && !slices.ContainsFunc(pod.Spec.Containers, mayBeServer)
-	role.isTest = endsTests && (hook != "" || isTask)
-	role.needsVerdict = !assumes && NeedsVerdict(hook, ofJob || role.isTest)
+	role.isHook = hook != ""
+	role.isTest = endsTests && (role.isHook || isTask)
+	role.isVerdict = ofJob || role.isTest
+	if role.isHook {
+		role.isVerdict = IsHelmTest(hook)
+	}
 	return role, err
+}
+
+// IsHelmTest reports whether a value of HelmHook makes a pod or Job a test.
+func IsHelmTest(hook string) bool {
+	return slices.ContainsFunc(strings.Split(strings.ToLower(hook), ","), func(occasion string) bool {
+		return slices.Contains([]string{"test", "test-success", "test-failure"}, strings.TrimSpace(occasion))
+	})
 }
 
 func (r *Runtime) hookOfJob(ctx context.Context, namespace, name string) (string, error) {

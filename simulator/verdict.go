@@ -2,37 +2,37 @@ package simulator
 
 import (
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
-	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/model/imagemodel"
 	"kuberow/simulator/internal/vfs"
 )
 
-// A stand-in may let an application start, but the result of a Job or a test is a verdict. If the simulator cannot run
-// such a container, the container waits until an annotation states its result.
+// A stand-in may play a server, but an exit code is real or stated. If the simulator has no result for a container that
+// must exit, the container waits until an annotation or a description of its image states one.
 
-// HelmHook is the annotation that lists the occasions on which Helm runs a pod or Job.
-const HelmHook = "helm.sh/hook"
-
-// NeedsVerdict reports whether a pod's result must not be assumed. hook is the HelmHook of the pod or its Job, and
-// completes means that a client waits for the pod to succeed.
-func NeedsVerdict(hook string, completes bool) bool {
-	if hook == "" {
-		return completes
-	}
-	return slices.ContainsFunc(strings.Split(strings.ToLower(hook), ","), func(occasion string) bool {
-		return slices.Contains([]string{"test", "test-success", "test-failure"}, strings.TrimSpace(occasion))
-	})
+// isTask reports whether something waits for the container to exit. A sidecar is a server.
+func (c *container) isTask() bool {
+	once, _ := c.runsOnce()
+	return once || c.pod.role.isHook && isMain(c.pod.spec, c.Name) || c.NotSimulated != ""
 }
 
-// needsVerdict leaves out sidecars, and containers whose annotations state their result.
+// needsVerdict leaves out containers whose annotations or mode state their result.
 func (c *container) needsVerdict() bool {
-	once, _ := c.runsOnce()
-	return c.pod.role.needsVerdict && (once || isMain(c.pod.spec, c.Name)) && !c.pinned && !c.hasUnknownResult()
+	return c.isTask() && !c.pod.runtime.config.KeepReady && !c.pinned && !c.hasUnknownResult()
+}
+
+// rejectsGuess is called once the container's result would be a guess. It reports whether that rules the result out,
+// which it does unless Config.AssumeSuccess accepts it.
+func (c *container) rejectsGuess() bool {
+	if !c.needsVerdict() {
+		return false
+	}
+	assume := c.pod.runtime.config.AssumeSuccess
+	_, stated := c.describedExit()
+	return stated || assume == nil || c.pod.role.isVerdict || !assume(c.Image)
 }
 
 // guessedSettings returns the value of kernel.ContainerConfig.Guessed.
@@ -80,31 +80,45 @@ func (c *container) lacksImageFiles() bool {
 	return len(c.missing) == maxMissing || slices.ContainsFunc(c.missing, isAbsent)
 }
 
-// awaitResult gives up on the container's command, without a result unless a grader assumes one.
+// awaitResult gives up on the container's command. It gets a result only if one is stated, or a grader assumes one.
 func (c *container) awaitResult(what string) {
 	if c.pod.confidential() { // what may quote an argument
 		what = "the container's command"
 	}
-	if c.exitAsAssumed(imagemodel.GuessedResult, what) {
+	if c.exitAsDescribed(what) || c.exitAsAssumed(imagemodel.GuessedResult, what) {
 		return
 	}
-	annotation := simulate.ExitCode
-	if !isMain(c.pod.spec, c.Name) {
-		annotation += "." + c.Name
-	}
-	c.NotSimulated = notSimulatedMessage(what, "the container has no result. Run the cluster on Docker, "+
-		"or state an exit code with the pod annotation "+annotation)
+	c.NotSimulated = notSimulatedMessage(what, "the container has no result. "+c.remedy())
 	c.event(corev1.EventTypeWarning, "NotSimulated", c.NotSimulated)
 	c.pod.markChanged()
 	c.standIn()
 }
 
-// acceptResult ends the wait of a container once its pod's annotations state how it exits.
+// remedy ends with a command, which the rule not-simulated of diagnose prints on a line of its own.
+func (c *container) remedy() string {
+	if c.pod.runtime.config.Graded {
+		return "The lab does not describe its image, so use a program from kuberow docs shell"
+	}
+	return "Run the cluster on Docker, or state that it succeeds with: " + SuccessCommand(c.Image)
+}
+
+// SuccessCommand returns the command that lets the waiting containers of an image succeed.
+func SuccessCommand(image string) string {
+	return "kuberow image " + imagemodel.WithoutTag(image) + " --task-exit-code=0"
+}
+
+// acceptResult ends the wait of a container once its pod's annotations or its image's description state how it exits.
 func (c *container) acceptResult() {
 	if c.NotSimulated == "" {
 		return
 	}
 	c.planExit()
+	if code, stated := c.describedExit(); stated && !c.pinned {
+		c.pinned = true
+		c.exitAt(c.now(), code)
+		c.notSimulated("the container's command", statedOutcome(code))
+		c.pod.markChanged()
+	}
 	if !c.pinned {
 		return
 	}

@@ -53,9 +53,9 @@ WHERE reason IN ('CreateContainerConfigError', 'CreateContainerError')
   AND printf('%s', message) NOT GLOB '[cs]* "*" not found' AND printf('%s', message) NOT GLOB 'couldn''t find key *'
 
 UNION ALL
--- The simulator cannot run a container of a Job or a test, and does not assume its result.
+-- The simulator cannot run a container that must exit, and does not assume its result. problem_details has the command.
 SELECT 'not-simulated' AS rule, key, reason AS symptom,
-  printf('%s cannot finish. %s.', title, message) AS cause,
+  printf('%s cannot finish. %s.', title, {{upto message; ' with: kuberow image '}}) AS cause,
   json_set('{"inputs":1}', {{identity 'container', container, 'error', message}}) AS suspects,
   'kubectl describe pod ' || pod AS command
 FROM unhealthy_containers

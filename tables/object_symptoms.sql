@@ -80,7 +80,7 @@ FROM (
 
 -- problem_details: one row per piece of evidence that is too long or too costly to be part of a cause.
 CREATE VIEW problem_details AS
-SELECT 'Nodes' AS topic, -- Nodes, Volumes, Labels, Probe or Note
+SELECT 'Nodes' AS topic, -- Nodes, Volumes, Labels, Probe, Note or Run
   'unschedulable' AS rule, -- the rule that it adds to
   node || ' ' || obstacle AS detail, -- the evidence; NULL if there is none
   key -- the key of the failing object
@@ -121,6 +121,12 @@ FROM service_samples AS s
 WHERE instr(w.workload, service) OR instr(service, {{after w.workload; /}}) OR EXISTS (
   SELECT * FROM json_each(selector) AS wanted, json_each(w.json, w.template || '.metadata.labels') AS has
   WHERE instr(has.value, wanted.value) OR instr(wanted.value, has.value))
+
+UNION ALL
+-- The command that states the result of a waiting container ends its message.
+SELECT DISTINCT 'Run', 'not-simulated', substr(message, instr(message, ' with: kuberow image ') + length(' with: ')), key
+FROM unhealthy_containers
+WHERE reason = 'NotSimulated' AND instr(message, ' with: kuberow image ')
 
 UNION ALL
 SELECT 'Note', rule.value, e.message, pod.key

@@ -69,8 +69,8 @@ var unsearchedCommands = map[string][]string{
 	"copies the database":               {"fork", "snapshot save"},
 	"prints no stored values": {
 		"check", "class", "class schedule", "clock", "cluster", "compact", "completion", "controllers", "docs", "down",
-		"envtest", "fail", "install", "lab", "lab new", "lab pack", "lesson new", "member", "node", "node add", "raft",
-		"role", "snapshot", "snapshot restore", "stop", "trace", "url", "version",
+		"envtest", "fail", "image", "install", "lab", "lab new", "lab pack", "lesson new", "member", "node",
+		"node add", "raft", "role", "snapshot", "snapshot restore", "stop", "trace", "url", "version",
 	},
 	"runs the server, whose log and pages are searched": {"serve", "ui", "class serve", "cluster start", "cluster up"},
 	"writes or reads the format of lab submit":          {"drill submit", "lesson submit", "lab open"},

@@ -54,6 +54,8 @@ func (blocking) beginSync(w *worker) {
 	w.volumesStale = true
 }
 
+func (blocking) beginStep([]reconcile.Key) {}
+
 // endStep lists the containers during housekeeping, in case an event of the engine was missed, and checks volumes.
 func (k blocking) endStep(keys []reconcile.Key, _ *reconcile.Outcome) {
 	if slices.Contains(keys, reconcile.Key{}) && k.up.Load() {

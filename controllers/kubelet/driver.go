@@ -27,6 +27,7 @@ type driver interface {
 	wake(key reconcile.Key)          // requests a Step for a worker's results, unless one is in progress
 	busy() []reconcile.Key           // the pods whose workers are running outside Step
 	beginSync(w *worker)             // marks what the sync must read again
+	beginStep(keys []reconcile.Key)
 	endStep(keys []reconcile.Key, out *reconcile.Outcome)
 
 	// resumeSuspended restarts commands that were lost with an earlier process. mountErr is the result of mountVolumes.

@@ -3,6 +3,7 @@ package kubelet
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -10,6 +11,7 @@ import (
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/kubelet/simapi"
+	"kuberow/internal/model/imagemodel"
 )
 
 // polled is the driver of a Simulator. What takes time is started by one sync, and collected by a later one after a
@@ -46,6 +48,8 @@ type programRunner interface {
 	ResumeSuspended(id string, config ContainerConfig)
 	// CheckHostPathType fails if a path on the pod's node is known to have another type than the volume requires.
 	CheckHostPathType(*corev1.Pod, *corev1.HostPathVolumeSource) error
+	// ReadDescriptions applies what the cluster's users have stated about images.
+	ReadDescriptions(context.Context)
 	// KeepsReady reports whether pods become Ready regardless of their probes, hooks and claims.
 	KeepsReady() bool
 }
@@ -62,6 +66,7 @@ func (withoutPrograms) Signal(string) bool                        { return false
 func (withoutPrograms) Resume(context.Context, []ContainerConfig) {}
 func (withoutPrograms) ResumeSuspended(string, ContainerConfig)   {}
 func (withoutPrograms) RemoveOrphans()                            {}
+func (withoutPrograms) ReadDescriptions(context.Context)          {}
 func (withoutPrograms) KeepsReady() bool                          { return true }
 
 func (withoutPrograms) CheckHostPathType(*corev1.Pod, *corev1.HostPathVolumeSource) error { return nil }
@@ -125,6 +130,25 @@ func (k *polled) beginSync(w *worker) {
 
 // simulatorKey schedules the simulator's reports. No pod has this key, because it has no namespace.
 var simulatorKey = reconcile.Key{Name: "simulator"}
+
+// descriptionsKey is due when the ConfigMap that describes images has changed.
+var descriptionsKey = reconcile.Key{Name: "images"}
+
+func (k *Kubelet) configMapKeys(v reconcile.View, o reconcile.Object) []reconcile.Key {
+	keys := k.refKeys("configmap")(v, o)
+	m := reconcile.Meta(o.Current())
+	if m.GetNamespace() == imagemodel.ConfigMapNamespace && m.GetName() == imagemodel.ConfigMapName {
+		return append(keys, descriptionsKey)
+	}
+	return keys
+}
+
+// beginStep reads new descriptions first, so that a pod which was created after them starts with them.
+func (k *polled) beginStep(keys []reconcile.Key) {
+	if slices.Contains(keys, descriptionsKey) {
+		k.sim.ReadDescriptions(k.ctx)
+	}
+}
 
 // endStep takes the simulator's report, so a container's final log is stored before its status shows that it exited.
 func (k *polled) endStep(_ []reconcile.Key, out *reconcile.Outcome) {

@@ -32,7 +32,7 @@ func (k *Kubelet) Controller() reconcile.Controller {
 		Keys: reconcile.Watches{
 			reconcile.Pods:                   k.podKeys,
 			reconcile.Nodes:                  k.nodeKeys,
-			reconcile.ConfigMaps:             k.refKeys("configmap"),
+			reconcile.ConfigMaps:             k.configMapKeys,
 			reconcile.Secrets:                k.refKeys("secret"),
 			reconcile.PersistentVolumeClaims: k.claimKeys,
 
@@ -92,6 +92,7 @@ func returnedKeys(v reconcile.View, o reconcile.Object) (keys []reconcile.Key) {
 func (k *Kubelet) Step(v reconcile.View, keys []reconcile.Key) reconcile.Outcome {
 	out := reconcile.Outcome{Again: map[reconcile.Key]time.Time{}}
 	k.readManifests(v)
+	k.driver.beginStep(keys)
 	for key := range out.Admit(v, keys) {
 		if key == (reconcile.Key{}) {
 			k.housekeep(v)

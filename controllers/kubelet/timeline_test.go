@@ -135,11 +135,12 @@ func TestSimulatedMountPoints(t *testing.T) {
 
 		// On a real node, these sources may be files.
 		{"/etc/group", "volumes: [{name: v, hostPath: {path: /etc/group}}]", "^Ready"},
-		{"/etc/group, subPath: f", emptyDir + ", initContainers: [{name: i, image: shop}]", "^Ready"},
+		{"/etc/group, subPath: f", emptyDir + ", " + unknownInit, "^Ready"},
 	} {
 		for keepReady, want := range map[bool]string{false: c.want, true: "^Ready"} {
 			t.Run(c.mount, func(t *testing.T) {
 				s := startPod(t, keepReady, sleeper+"volumeMounts: [{name: v, mountPath: "+c.mount+"}]", c.spec)
+				s.describe("[{name: shop, taskExitCode: 0}]")
 				s.run(time.Minute)
 				s.expect(s.state(), want)
 			})

@@ -31,7 +31,7 @@ func TestJobNeverSucceedsByAssumption(t *testing.T) {
 					t.Fatalf("the container is %s after %q", s.state(), s.events)
 				}
 				message := s.pod("p").Status.ContainerStatuses[0].State.Waiting.Message
-				s.expect(message, "is not simulated.*Docker.*"+simulate.ExitCode)
+				s.expect(message, `is not simulated.*Docker.*: kuberow image \w+ --task-exit-code=0$`)
 				s.restart()
 			}
 			s.run(time.Second)
@@ -46,7 +46,7 @@ func TestJobNeverSucceedsByAssumption(t *testing.T) {
 	}
 }
 
-func TestOnlyJobsAndTestsWaitForAResult(t *testing.T) {
+func TestOnlyContainersThatMustExitWaitForAResult(t *testing.T) {
 	for _, c := range []struct {
 		job                         bool
 		hook, container, spec, want string
@@ -54,8 +54,9 @@ func TestOnlyJobsAndTestsWaitForAResult(t *testing.T) {
 		{hook: "test", container: "image: shop", want: "NotSimulated"},
 		{hook: "pre-install, test-success", container: "image: shop", want: "NotSimulated"},
 		{container: "image: shop, command: [serve]", want: "Ready"},
-		{container: sleeper, spec: unknownInit, want: "Ready"},
-		{job: true, hook: "pre-install", container: "image: shop", want: "Completed"},
+		{container: sleeper, spec: unknownInit, want: "PodInitializing"},
+		{job: true, hook: "pre-install", container: "image: shop", want: "NotSimulated"},
+		{hook: "post-upgrade", container: "image: shop", want: "NotSimulated"},
 		{job: true, container: "command: ['true']", spec: unknownInit, want: "PodInitializing"},
 		{job: true, container: "image: shop", spec: "activeDeadlineSeconds: 9", want: "Error"},
 		{

@@ -155,6 +155,8 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulator.Runtime,
 		Stopped:   s.stopped,
 
 		AssumeExit:     s.config.AssumeExit,
+		AssumeSuccess:  s.config.AssumeSuccess,
+		Graded:         s.config.Graded,
 		NeverReady:     s.config.NeverReady,
 		SkippedTest:    s.config.SkippedTest,
 		StandIn:        s.config.StandIn,

@@ -97,6 +97,8 @@ type Flags struct {
 	// AssumeExit, if set, can choose the exit code of a simulated container whose outcome is unknown. A grader tries
 	// several, to find the results that depend on it.
 	AssumeExit func(imagemodel.Guess) (code int, exits bool)
+	// AssumeSuccess, if set, can let a simulated init container or Helm hook succeed that would wait for a result.
+	AssumeSuccess func(image string) bool
 	// NeverReady, if set, selects the simulated containers whose readiness probe fails. Their other probes still run.
 	NeverReady func(pod *corev1.Pod, container string) bool
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
@@ -105,8 +107,9 @@ type Flags struct {
 	StandIn func(description string)
 	// AssumeDownload, if set, selects the hosts on the internet from which init containers download a placeholder.
 	AssumeDownload func(host string) bool
-	// Images are the servers that a lab describes. They apply to containers without a command or arguments.
+	// Images are the descriptions of a lab. With Graded, the cluster's users cannot add any.
 	Images imagemodel.Descriptions
+	Graded bool
 	// Guessed, if set, is called for each result that the simulator guesses. It must not block
 	// or call the cluster.
 	Guessed func(imagemodel.Guess)

@@ -1,6 +1,7 @@
 package imagemodel
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,7 +13,7 @@ import (
 	"unicode"
 )
 
-// A Description is what a lab states about an image's programs, above all the server that its default command starts.
+// A Description is what a user or a lab states about an image's programs, above all the server that its default command starts.
 type Description struct {
 	// Name is a pattern for the repository, optionally followed by a colon and a pattern for the tag.
 	Name  string `json:"name"`
@@ -21,6 +22,28 @@ type Description struct {
 	Paths map[string]Response `json:"paths,omitempty"`
 	// ExitCode is that of the image's programs in a Job or an init container. Without Ports, it applies to any container.
 	ExitCode *int `json:"exitCode,omitempty"`
+	// TaskExitCode is that of an init container, Job, hook or test for which the simulator has no result, whatever its
+	// command. Alone, it says nothing about the image's servers.
+	TaskExitCode *int `json:"taskExitCode,omitempty"`
+}
+
+func (d *Description) coversTasks() bool { return d.TaskExitCode != nil }
+
+func (d *Description) coversServers() bool {
+	return len(d.Ports) > 0 || d.ExitCode != nil || !d.coversTasks()
+}
+
+// matches ignores the registry, as the catalog does.
+func (d *Description) matches(reference string) bool {
+	repository, tag := Split(reference)
+	wantRepository, wantTag := Split(d.Name)
+	return matches(wantRepository, repository) && (wantTag == "" || matches(wantTag, cmp.Or(tag, "latest")))
+}
+
+// hides reports whether a later description could never apply, to servers or to tasks.
+func (d *Description) hides(later *Description) bool {
+	competes := d.coversServers() && later.coversServers() || d.coversTasks() && later.coversTasks()
+	return competes && d.matches(later.Name) && hidesAllTags(d.Name, later.Name)
 }
 
 // Response is a fixed HTTP response.
@@ -33,23 +56,28 @@ type Response struct {
 // Descriptions are in order of precedence.
 type Descriptions []Description
 
-// Find returns the first description that matches an image, or nil. The registry is ignored, as in the catalog.
-// If the simulator has a model of the image, only a description that states part of its name replaces that.
+// Find returns the first description of an image's servers, or nil. If the simulator has a model of the image, only
+// a description that states part of its name replaces that.
 func (all Descriptions) Find(reference string, hasModel bool) *Description {
-	repository, tag := Split(reference)
-	if tag == "" {
-		tag = "latest"
-	}
-	for i, d := range all {
-		wantRepository, wantTag := Split(d.Name)
-		if hasModel && strings.Trim(wantRepository, "*/._-") == "" {
-			continue
-		}
-		if matches(wantRepository, repository) && (wantTag == "" || matches(wantTag, tag)) {
-			return &all[i]
+	for i := range all {
+		d := &all[i]
+		pattern, _ := Split(d.Name)
+		statesName := strings.Trim(pattern, "*/._-") != ""
+		if d.coversServers() && (statesName || !hasModel) && d.matches(reference) {
+			return d
 		}
 	}
 	return nil
+}
+
+// TaskExitCode returns the first one that is stated for an image.
+func (all Descriptions) TaskExitCode(reference string) (code int, stated bool) {
+	for i := range all {
+		if d := &all[i]; d.coversTasks() && d.matches(reference) {
+			return *d.TaskExitCode, true
+		}
+	}
+	return 0, false
 }
 
 // Listens completes a sentence about the image, as in "listens on port 80".
@@ -98,14 +126,19 @@ func (all Descriptions) Validate() error {
 		if !validName.MatchString(d.Name) {
 			return fmt.Errorf("entry %d: invalid name %q; use one such as team/shop:2 or \"*/shop\"", i+1, d.Name)
 		}
-		if earlier := all[:i].Find(d.Name, false); earlier != nil && hidesAllTags(earlier.Name, d.Name) {
-			return fmt.Errorf("%s must come before %s, which matches it too", d.Name, earlier.Name)
+		if earlier := all[:i].firstHiding(&d); earlier >= 0 {
+			return fmt.Errorf("%s must come before %s, which matches it too", d.Name, all[earlier].Name)
 		}
 		if err := d.validate(); err != nil {
 			return fmt.Errorf("%s: %w", d.Name, err)
 		}
 	}
 	return nil
+}
+
+// firstHiding returns an index, or -1.
+func (all Descriptions) firstHiding(later *Description) int {
+	return slices.IndexFunc(all, func(d Description) bool { return d.hides(later) })
 }
 
 // hidesAllTags is false if only the later name is without a tag, which Find would take for latest.
@@ -121,6 +154,9 @@ func (d *Description) validate() error {
 	}
 	if d.ExitCode != nil && (*d.ExitCode < 0 || *d.ExitCode > 255) {
 		return fmt.Errorf("the exitCode %d is not between 0 and 255", *d.ExitCode)
+	}
+	if d.TaskExitCode != nil && (*d.TaskExitCode < 0 || *d.TaskExitCode > 255) {
+		return fmt.Errorf("the taskExitCode %d is not between 0 and 255", *d.TaskExitCode)
 	}
 	for i, port := range d.Ports {
 		if port < 1 || port > 65535 {

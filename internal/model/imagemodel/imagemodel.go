@@ -1,7 +1,7 @@
 // Package imagemodel tells trace and the SQL views on which ports the simulator's images listen.
 //
 // Those layers cannot import the simulator, so make generate starts each image of its catalog, and writes the ports
-// that were opened to servers.json. The package also has the types in which a lab describes an image to the simulator,
+// that were opened to servers.json. The package also has the types in which users describe an image to the simulator,
 // and in which the simulator reports what it guessed.
 package imagemodel
 

@@ -99,6 +99,7 @@ func (l *Lab) openIsolated(ctx context.Context, t *planTrial) (*play.Desk, error
 			c.UnsafeNoFsync = true
 			c.NoHints = true
 			c.Images = l.Images
+			c.Graded = true
 			c.Nodes = cmp.Or(l.Nodes, c.Nodes)
 			c.Guessed = t.guesses.add
 			c.AssumeExit = t.assumeExit

@@ -11,8 +11,8 @@ import (
 	"kuberow/internal/model/imagemodel"
 )
 
-// A supposition is another exit for one kind of container. In the run that counts, a Job succeeds, and the others
-// keep running.
+// A supposition is another exit for one kind of container. In the run that counts, a Job or an init container
+// succeeds, and the others keep running.
 type supposition struct {
 	kind     imagemodel.GuessKind
 	exitCode int

@@ -31,7 +31,7 @@ func (r *reader) details(ctx context.Context, p problem) (details []Detail, err 
 		found[maxDetailLines].Detail = "and more, in the view problem_details"
 	}
 	for i, row := range found {
-		if i == 0 || row.Topic != found[i-1].Topic {
+		if i == 0 || row.Topic != found[i-1].Topic || row.Topic == "Run" { // each command has the label
 			details = append(details, Detail{Topic: row.Topic})
 		}
 		last := &details[len(details)-1]

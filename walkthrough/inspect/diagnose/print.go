@@ -220,7 +220,7 @@ func layOut(lines []Line, on screen.Screen) string {
 	var text strings.Builder
 	for _, line := range lines {
 		label := fmt.Sprintf("  %-*s", labelWidth, line.Label)
-		if line.Label == "Check" { // a command stays on one line, so that it can be copied
+		if line.Label == "Check" || line.Label == "Run" { // a command stays on one line, so that it can be copied
 			text.WriteString(label + on.Paint(screen.Typed, screen.Plain(line.Text)) + "\n")
 		} else {
 			text.WriteString(hang(label, line.Text, on.Width))

@@ -21,8 +21,8 @@ var (
 		cluster-info cordon cp create debug delete describe diff drain events exec explain expose get kustomize label
 		logs patch replace rollout run scale set taint top uncordon version wait`)
 	configVerbs  = []string{"config current-context", "config get-contexts", "config set-context", "config view"}
-	kuberowVerbs = strings.Fields(`check clock compact controllers diagnose diff fail history install raft ripple ssh
-		trace url version watch why`)
+	kuberowVerbs = strings.Fields(`check clock compact controllers diagnose diff fail history image install raft ripple
+		ssh trace url version watch why`)
 
 	// hostFlags start a program, write a file or select another server.
 	hostFlags = strings.Fields(`cache-dir certificate-authority client-certificate client-key cluster context edit

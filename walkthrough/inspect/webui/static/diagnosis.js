@@ -15,7 +15,7 @@
  */
 function findingLine({ row, revision }, { label, text }) {
   let content = esc(text);
-  if (label === 'Check') content = `<button class="copy code" data-copy="${content}">${content}</button>`;
+  if (label === 'Check' || label === 'Run') content = `<button class="copy code" data-copy="${content}">${content}</button>`;
   if (label === 'Since') {
     const link = `#at=${revision}&amp;row=${row}`;
     content = content.replace(`revision ${revision}`, `<a href="${link}">$&</a>`);
