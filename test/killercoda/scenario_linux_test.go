@@ -144,6 +144,24 @@ func TestUnsimulatedLogIsNoWrongAnswer(t *testing.T) {
 	shell.leave()
 }
 
+func TestCheckIsBrokenWhileAContainerWaits(t *testing.T) {
+	t.Parallel()
+	u := newUser(t)
+	u.writeScenario("demo", step{
+		foreground: `kubectl create job migrate --image=example.com/shop:2
+			until kubectl get pods | grep NotSimulated; do sleep 0.2; done`,
+		verify: "kubectl get job migrate | grep Complete && test -e /tmp/answer",
+	})
+	shell := u.open("./demo")
+	shell.prompt()
+	const command = "kuberow image example.com/shop --task-exit-code=0"
+	shell.enter("kuberow lesson check", "The check is broken", "pod/migrate", command)
+	shell.enter(command, "image/example.com/shop described")
+	shell.enter("kubectl wait job/migrate --for=condition=Complete --timeout=1m", "condition met")
+	shell.enter("kuberow lesson check", "exited with status 1")
+	shell.leave()
+}
+
 // BenchmarkPrompt compares the time to the first prompt of a scenario without setup and of an administration lesson.
 func BenchmarkPrompt(b *testing.B) {
 	var scenario, lesson time.Duration

@@ -33,12 +33,33 @@ func (a *attempt) judge(ctx context.Context, result submission.Result) submissio
 		result = broken("it may pass only because the setup is still running: " + a.Running[0])
 	case len(a.Doubts) > 0 && result.Passed && !earned:
 		result = broken("it may pass only because the setup failed: " + a.Doubts[0])
-	case !result.Passed && readsLogs().MatchString(a.page().Verify.Source):
-		if pods := a.unsimulatedPods(ctx); len(pods) > 0 {
-			result = broken("it reads logs, which may be incomplete: " + pods[0])
-		}
+	case !result.Passed:
+		result = a.judgeFailure(ctx, result)
 	}
 	return result
+}
+
+// waitingSQL returns the first container that waits for a stated result, or "".
+const waitingSQL = `SELECT coalesce(min(printf('pod/%s: %s', pod.name, c.value ->> '$.state.waiting.message')), '')
+	FROM live AS pod JOIN kv USING (id), json_each(kv.value, '$.status') AS list,
+		json_each(iif(list.key IN ('initContainerStatuses', 'containerStatuses'), list.value, '[]')) AS c
+	WHERE pod.key GLOB '/registry/pods/*' AND c.value ->> '$.state.waiting.reason' = 'NotSimulated'`
+
+// judgeFailure discards a failure that real containers might not have caused.
+func (a *attempt) judgeFailure(ctx context.Context, failure submission.Result) submission.Result {
+	var waiting string
+	if err := a.desk.Database().GetContext(ctx, &waiting, waitingSQL); err != nil {
+		return broken("the cluster's pods are unreadable: " + err.Error())
+	}
+	if waiting != "" {
+		return broken("a container is waiting in " + waiting)
+	}
+	if readsLogs().MatchString(a.page().Verify.Source) {
+		if pods := a.unsimulatedPods(ctx); len(pods) > 0 {
+			return broken("it reads logs, which may be incomplete: " + pods[0])
+		}
+	}
+	return failure
 }
 
 func (a *attempt) runCheck(ctx context.Context) (submission.Result, string) {
