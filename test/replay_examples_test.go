@@ -67,7 +67,7 @@ func TestStarterChartsTestFindsAWrongPort(t *testing.T) {
 	e := exampleCopy{t: t, dir: t.TempDir(), bin: t.TempDir()}
 	helm := e.addHelm()
 	e2e.Must(t, exec.CommandContext(t.Context(), helm, "create", filepath.Join(e.dir, "web")).Run())
-	const recording = `# kuberow recording, format 7
+	const recording = `# kuberow recording, format 8
 ! helm install web ./web --wait
 $ helm test web >/dev/null && echo passed
 ignore request * *

@@ -20,6 +20,7 @@ import (
 	"kuberow/golden/wire"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
+	"kuberow/simulator"
 )
 
 // An addition is a command that kuberow wire --record adds to a file.
@@ -107,6 +108,7 @@ func (a *addition) end(ctx context.Context, exit int) error {
 		}
 		return "(" + cd + " && " + joinWithSecrets(words) + ")"
 	})
+	f.AssumeWritten(simulator.IsHelmTest)
 	written, err := d.reparse(f)
 	if err != nil {
 		return err

@@ -63,7 +63,7 @@ func operate(ctx context.Context, client kubernetes.Interface) error {
 }
 
 func TestFailedBackgroundCommandIsReported(t *testing.T) {
-	path := writeRecording(t, "# kuberow recording, format 7\n$ (echo $REASON; exit 3) &\n$ echo a\n| a\n")
+	path := writeRecording(t, "# kuberow recording, format 8\n$ (echo $REASON; exit 3) &\n$ echo a\n| a\n")
 	expectFailure(t, path, "REASON=no-crd", "exited with status 3:\nno-crd")
 }
 

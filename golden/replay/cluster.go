@@ -51,7 +51,7 @@ func (d *descriptions) list() (all []string) {
 	return all
 }
 
-func (p *Replay) connect(ctx context.Context, f *recording.File) (_ *cluster, err error) {
+func (p *Replay) connect(ctx context.Context, d *document) (_ *cluster, err error) {
 	if p.newCluster != nil {
 		return p.newCluster(ctx)
 	}
@@ -59,8 +59,9 @@ func (p *Replay) connect(ctx context.Context, f *recording.File) (_ *cluster, er
 		return &cluster{config: p.Config}, nil
 	}
 	c := &cluster{disposable: true}
-	config := clusterConfig(f)
-	config.Deterministic = cmp.Or(p.Seed, f.Seed)
+	config := clusterConfig(d.file)
+	config.Deterministic = cmp.Or(p.Seed, d.file.Seed)
+	config.AssumeSuccess = func(image string) bool { return p.assumeSuccess(d, image) }
 	config.SkippedTest = c.skippedTests.add
 	config.StandIn = c.standIns.add
 	config.Guessed = c.noteGuess

@@ -29,7 +29,7 @@ func TestEarlierFormatsKeepTheirVerdict(t *testing.T) {
 			}
 			_, messages := replayDraft(t, path, true)
 			got := readFile(t, path)
-			if !strings.HasPrefix(got, format7+"# shell: sh\n# pod-simulation: ready\n") || !strings.Contains(got, c.converted) {
+			if !strings.HasPrefix(got, currentHeader+"# shell: sh\n# pod-simulation: ready\n") || !strings.Contains(got, c.converted) {
 				t.Fatalf("the update printed\n%s\nand left\n%s", messages, got)
 			}
 			if same, messages := replayDraft(t, path, true); !same || !strings.Contains(messages, "up to date") {
@@ -45,7 +45,7 @@ func TestFailureNamesOnlyARuleThatApplies(t *testing.T) {
 		format6 + "$ A=1; exit\n$ echo $A\n| 1\n":                                          "parentheses",
 		"# kuberow recording, format 4\n$ echo 'kind: Config' >$KUBECONFIG; echo a\n| b\n": "the kubeconfig lasts",
 		format5 + "$ echo a\n| b\n":                                                        "",
-		format7 + "$ set -e\n$ echo a; false\n| a\n? 1\n":                                  "",
+		currentHeader + "$ set -e\n$ echo a; false\n| a\n? 1\n":                            "",
 	} {
 		same, messages := replayDraft(t, writeRecording(t, text), false)
 		if same || !strings.Contains(messages, want) || strings.Contains(messages, "rules have changed") != (want != "") {

@@ -76,7 +76,7 @@ func TestClientThatIgnoresProxyURL(t *testing.T) {
 }
 
 func TestReplayOfBraces(t *testing.T) {
-	path := writeRecording(t, format7+`ignore request * *
+	path := writeRecording(t, currentHeader+`ignore request * *
 ! "$CLIENT" {}/ by-address
 $ "$CLIENT" {}/ by-address
 | 200

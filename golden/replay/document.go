@@ -29,6 +29,8 @@ type document struct {
 
 	conflicted bool // file is one side of a merge
 
+	assumed, unassumed descriptions // the images that assumeSuccess has accepted and rejected, in any run
+
 	// What may explain a failure
 	homeAdvice   string
 	changedRules []string

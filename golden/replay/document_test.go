@@ -9,7 +9,7 @@ import (
 	"unicode/utf16"
 )
 
-const sampleRecording = `# kuberow recording, format 7
+const sampleRecording = `# kuberow recording, format 8
 # Café
 ignore order
 $ client

@@ -87,9 +87,9 @@ func TestDraftIsRefusedWithItsCause(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			path := writeRecording(t, format7+c.draft)
+			path := writeRecording(t, currentHeader+c.draft)
 			same, messages := replayDraft(t, path, true)
-			if same || !strings.Contains(messages, c.message) || readFile(t, path) != format7+c.draft {
+			if same || !strings.Contains(messages, c.message) || readFile(t, path) != currentHeader+c.draft {
 				t.Errorf("want %q and an unchanged file; got\n%s", c.message, messages)
 			}
 			if kept, _ := filepath.Glob(path + "?*"); kept != nil {

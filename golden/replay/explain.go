@@ -45,6 +45,7 @@ func (s *session) printStandIns() {
 	for _, text := range s.cluster.skippedTests.list() {
 		fmt.Fprintf(s.Out, "Did not run, but counts as succeeded: %s.\n", screen.Plain(text))
 	}
+	s.document.printAssumed(s.Out)
 }
 
 // A commandError is about a command that has begun to fail. The commands after it would only add noise.

@@ -39,7 +39,7 @@ func TestOnlyAKilledOrAwaitedJobMayFail(t *testing.T) {
 			}
 			t.Run(name+" in "+shell, func(t *testing.T) {
 				t.Parallel()
-				d, err := readDocument(writeRecording(t, format7+"# shell: "+shell+"\n"+c.draft))
+				d, err := readDocument(writeRecording(t, currentHeader+"# shell: "+shell+"\n"+c.draft))
 				if err != nil {
 					t.Fatal(err)
 				}

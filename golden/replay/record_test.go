@@ -50,14 +50,14 @@ func poll(ctx context.Context, client kubernetes.Interface) error {
 }
 
 const (
-	format5 = "# kuberow recording, format 5\n"
-	format6 = "# kuberow recording, format 6\n"
-	format7 = "# kuberow recording, format 7\n"
+	format5       = "# kuberow recording, format 5\n"
+	format6       = "# kuberow recording, format 6\n"
+	currentHeader = "# kuberow recording, format 8\n"
 )
 
 // draftHeader is what an update puts above a draft.
 func draftHeader() string {
-	return format7 + "# shell: " + defaultShell() + "\n# pod-simulation: full\n"
+	return currentHeader + "# shell: " + defaultShell() + "\n# pod-simulation: full\n"
 }
 
 func writeRecording(t *testing.T, text string) string {
@@ -136,9 +136,9 @@ func TestUpdateKeepsWhatTheUserWrote(t *testing.T) {
 
 func TestFailedUpdateLosesNothing(t *testing.T) {
 	for _, c := range []struct{ text, appended, want string }{
-		{format7 + "$ ./missing-client\n| good\n", "", "status 127"},
-		{format7 + "$ echo a; echo '# note' >>recording.txt\n| good\n", "# note\n", "was edited"},
-		{"# kuberow recording, format 8\n$ true\n", "", "newer kuberow"},
+		{currentHeader + "$ ./missing-client\n| good\n", "", "status 127"},
+		{currentHeader + "$ echo a; echo '# note' >>recording.txt\n| good\n", "# note\n", "was edited"},
+		{"# kuberow recording, format 9\n$ true\n", "", "newer kuberow"},
 		{"kind: Pod\n", "", "not a valid recording"},
 	} {
 		path := writeRecording(t, c.text)
@@ -173,10 +173,10 @@ func TestRecordChecksBeforeItRuns(t *testing.T) {
 // The appended command starts where it ran, wherever the earlier ones have led, and leaves the later ones there.
 func TestRecordAppendsInItsOwnDirectory(t *testing.T) {
 	for earlier, want := range map[string]string{
-		format7:                      "$ (cd ./sub && ls)\n",
-		format7 + "! cd /\n":         `$ (cd "$KUBEROW_TEST_DIR"/sub && ls)`,
-		format5 + "! cd /\n":         "! (cd /)\n$ (cd ./sub && ls)\n",
-		format7 + "-- input --\nx\n": `$ (cd "$KUBEROW_TEST_DIR"/sub && ls)`,
+		currentHeader:                      "$ (cd ./sub && ls)\n",
+		currentHeader + "! cd /\n":         `$ (cd "$KUBEROW_TEST_DIR"/sub && ls)`,
+		format5 + "! cd /\n":               "! (cd /)\n$ (cd ./sub && ls)\n",
+		currentHeader + "-- input --\nx\n": `$ (cd "$KUBEROW_TEST_DIR"/sub && ls)`,
 	} {
 		path := writeRecording(t, earlier)
 		sub := filepath.Join(filepath.Dir(path), "sub")

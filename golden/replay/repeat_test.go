@@ -38,7 +38,7 @@ func TestOutputAndFilesAreLimited(t *testing.T) {
 	} {
 		var out strings.Builder
 		p := Replay{Config: stubServer(t), Env: os.Environ(), Out: &out}
-		same, err := p.File(t.Context(), writeRecording(t, format7+commands+"| ok\n"))
+		same, err := p.File(t.Context(), writeRecording(t, currentHeader+commands+"| ok\n"))
 		if err != nil {
 			out.WriteString(err.Error())
 		}

@@ -48,7 +48,7 @@ const patienceOfStep = 5 * time.Minute
 func (p *Replay) runOnce(ctx context.Context, d *document, learned *recording.File, earlier int) (s *session, err error) {
 	s = &session{Replay: p, document: d, file: d.file, learned: learned, earlier: earlier}
 	s.run = recording.NewRun(time.Now())
-	if s.cluster, err = p.connect(ctx, d.file); err != nil {
+	if s.cluster, err = p.connect(ctx, d); err != nil {
 		return s, err
 	}
 	defer func() { err = errors.Join(err, s.cluster.close()) }()

@@ -14,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"kuberow/api/simulate"
 	"kuberow/controllers/kubelet"
 	"kuberow/golden/internal/recording"
 	"kuberow/golden/wire"
@@ -29,7 +28,7 @@ import (
 
 const unsimulatedRemedy = `it waits for %s, which cannot finish. %s.
 The ways out:
-  - state the result with the pod's annotation %s;
+  - state that it succeeds, in a line above: ! %s
   - leave the pod out, as with helm test --filter '!name=NAME';
   - write "# pod-simulation: ready" below the file's header, which assumes that it succeeds;
   - pass --kubeconfig for a cluster with real containers`
@@ -158,7 +157,7 @@ func (s *session) findUnsimulated(ctx context.Context, w *waitWatch) error {
 		return nil
 	}
 	for _, pod := range s.listPods(ctx) {
-		reason := whyUnsimulated(&pod)
+		reason, image := whyUnsimulated(&pod)
 		objects := []object{{pod.Namespace, "pods", pod.Name}}
 		if owner := metav1.GetControllerOf(&pod); owner != nil && owner.Kind == "Job" {
 			objects = append(objects, object{pod.Namespace, "jobs", owner.Name})
@@ -170,7 +169,7 @@ func (s *session) findUnsimulated(ctx context.Context, w *waitWatch) error {
 			// Helm watches all that it has written, even the Jobs that it does not wait for.
 			if slices.Contains(named, o) || pod.Annotations[simulator.HelmHook] != "" || s.hasNoOtherProblem(ctx) {
 				name := strings.TrimSuffix(o.resource, "s") + "/" + o.name
-				return fmt.Errorf(unsimulatedRemedy, name, screen.Plain(s.run.Hide(reason)), simulate.ExitCode)
+				return fmt.Errorf(unsimulatedRemedy, name, screen.Plain(s.run.Hide(reason)), simulator.SuccessCommand(image))
 			}
 		}
 	}
@@ -190,14 +189,14 @@ func (s *session) listPods(ctx context.Context) []corev1.Pod {
 }
 
 // whyUnsimulated returns "" for a pod that can finish.
-func whyUnsimulated(pod *corev1.Pod) string {
+func whyUnsimulated(pod *corev1.Pod) (reason, image string) {
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if waiting := c.State.Waiting; waiting != nil && waiting.Reason == kubelet.ReasonNotSimulated {
-			reason, _, _ := strings.Cut(waiting.Message, ": the container has no result")
-			return reason
+			reason, _, _ = strings.Cut(waiting.Message, ": the container has no result")
+			return reason, c.Image
 		}
 	}
-	return ""
+	return "", ""
 }
 
 func (s *session) hasNoOtherProblem(ctx context.Context) bool {

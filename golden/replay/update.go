@@ -61,6 +61,7 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 		return err
 	}
 	merged.Adopt(f.Assertions(), runs) // the others were the recorder's summaries, and vary
+	first.stateAssumptions(merged)
 	if err := first.save(merged, runs); err != nil {
 		return err
 	}
@@ -71,12 +72,19 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	return nil
 }
 
-// keepResults is for a file that passes. It is rewritten only if it was converted.
+// keepResults is for a file that passes. It is rewritten only if it was converted, or its assumptions have changed.
 func (s *session) keepResults() error {
-	if s.file.Origin.Format == recording.CurrentFormat {
+	isCurrent := s.file.Origin.Format == recording.CurrentFormat
+	changed := s.stateAssumptions(s.file)
+	if changed || !isCurrent {
+		if err := s.save(s.file, []*recording.Run{s.run}); err != nil {
+			return err
+		}
+	}
+	if changed {
+		fmt.Fprintf(s.Out, "Updated the lines assume-success in %s.\n", s.document.path)
+	} else if isCurrent {
 		fmt.Fprintf(s.Out, "%s is up to date.\n", s.document.path)
-	} else if err := s.save(s.file, []*recording.Run{s.run}); err != nil {
-		return err
 	}
 	s.printStandIns()
 	return nil

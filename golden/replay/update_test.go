@@ -21,14 +21,14 @@ func updateOnce(t *testing.T, path string, env ...string) error {
 
 func TestUpdateRefusesATestOfNothing(t *testing.T) {
 	for text, want := range map[string]string{
-		"$ echo a\n$ echo timed out; false\n":           `with "? 1"`,
-		"$ echo a\n$ (exit 124)\n":                      `with "? 124"`,
-		"$ echo a\n$ false --timeout 1m\n":              `with "? 1"`,
-		"$ (exit 126)\n":                                `add "? 126"`,
-		"$ true\n":                                      "would check nothing",
-		"$ echo oops; false\n":                          "no command succeeded",
-		"! no-such-program\n$ echo a\n":                 "could not run",
-		format7 + "$ echo a\n$ echo oops; false\n| b\n": "status 1:\noops",
+		"$ echo a\n$ echo timed out; false\n":                 `with "? 1"`,
+		"$ echo a\n$ (exit 124)\n":                            `with "? 124"`,
+		"$ echo a\n$ false --timeout 1m\n":                    `with "? 1"`,
+		"$ (exit 126)\n":                                      `add "? 126"`,
+		"$ true\n":                                            "would check nothing",
+		"$ echo oops; false\n":                                "no command succeeded",
+		"! no-such-program\n$ echo a\n":                       "could not run",
+		currentHeader + "$ echo a\n$ echo oops; false\n| b\n": "status 1:\noops",
 	} {
 		path := writeRecording(t, text)
 		if same, messages := replayDraft(t, path, true); same || !strings.Contains(messages, want) || readFile(t, path) != text {

@@ -14,7 +14,7 @@ func (p *parser) command(mark, first string) error {
 	p.step = s
 	p.prose = nil
 	p.request = nil
-	if p.format < CurrentFormat {
+	if p.format < OneShellFormat {
 		return nil
 	}
 	var lines []string

@@ -32,11 +32,18 @@ const (
 func (p *parser) convert() {
 	f := p.file
 	f.Origin.Format = p.format
-	if p.format == CurrentFormat {
-		return
+	if p.format < OneShellFormat {
+		p.convertShells()
 	}
+	if p.format < CurrentFormat && f.Simulation != readyMode {
+		f.Assumed = []string{"*"}
+	}
+}
+
+func (p *parser) convertShells() {
+	f := p.file
 	f.Shell = "sh"
-	f.Simulation = cmp.Or(f.Simulation, "ready")
+	f.Simulation = cmp.Or(f.Simulation, readyMode)
 	f.Origin.SeededKeys = f.Seed != "" && !slices.Contains(p.formerSettings, randomKeysHeader)
 	f.Origin.EmptiedNamespace = !slices.Contains(p.formerSettings, namespaceHeader) &&
 		slices.ContainsFunc(f.Steps, (*Step).missesDeletedObject)

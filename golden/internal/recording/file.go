@@ -22,8 +22,9 @@ import (
 
 // A File is a list of commands and their expected results. docs/wire-reference.md describes its syntax.
 type File struct {
-	Shell            string // empty for the default
-	Simulation, Seed string // of the cluster; empty for the default
+	Shell            string   // empty for the default
+	Simulation, Seed string   // of the cluster; empty for the default
+	Assumed          []string // see assumed.go
 	Origin           Origin
 	Steps            []*Step
 

@@ -10,7 +10,7 @@ import (
 )
 
 // CurrentFormat is the only format that is written and compared. [Read] converts the others (convert.go).
-const CurrentFormat = 7
+const CurrentFormat = 8
 
 // The earlier formats, by what was new in each.
 const (
@@ -19,6 +19,7 @@ const (
 	NestedFormat      = 4 // a body is YAML
 	TerminalFormat    = 5 // changes to the kubeconfig last
 	SharedShellFormat = 6 // the directory and the variables last
+	OneShellFormat    = 7 // one shell runs all lines
 )
 
 const formatHeader = "# kuberow recording, format "

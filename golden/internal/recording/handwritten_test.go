@@ -59,7 +59,7 @@ func TestMistakesAreReportedWithTheirLine(t *testing.T) {
 }
 
 func TestFileIsWrittenAsItWasRead(t *testing.T) {
-	const nested = "# kuberow recording, format 7\n"
+	const nested = "# kuberow recording, format 8\n"
 	const request = "$ a\n\n> PUT /a\n"
 	for _, text := range []string{
 		nested + "# deterministic: 1\n$ a\n# deterministic: only a comment\n$ b\n",
@@ -78,7 +78,7 @@ func TestFileIsWrittenAsItWasRead(t *testing.T) {
 }
 
 func TestHandwrittenLayoutIsNormalized(t *testing.T) {
-	const nested = "# kuberow recording, format 7\n"
+	const nested = "# kuberow recording, format 8\n"
 	const converted = nested + "# shell: sh\n# pod-simulation: ready\n"
 	for _, c := range []struct{ name, text, want string }{
 		{"empty file", "", nested},

@@ -89,7 +89,7 @@ func (p *parser) line(text string) error {
 		return p.command(mark, rest)
 	case mark == "ignore":
 		return p.ignore(text)
-	case p.format < CurrentFormat && p.step != nil && p.step.Line == p.number-1 && strings.IndexAny(mark, "|?") != 0 &&
+	case p.format < OneShellFormat && p.step != nil && p.step.Line == p.number-1 && strings.IndexAny(mark, "|?") != 0 &&
 		!script.IsComplete(p.step.Runnable()):
 		return fmt.Errorf("in format %d, a command must fit on one line; run kuberow replay --update before you add one "+
 			"that does not", p.format)
@@ -112,16 +112,20 @@ func (p *parser) comment(text string) error {
 		p.file.Simulation = words[len(simulationHeader):]
 	case strings.HasPrefix(words, seedHeader) && p.step == nil:
 		p.file.Seed = words[len(seedHeader):]
-	case strings.HasPrefix(words, shellHeader) && p.step == nil && p.format < CurrentFormat: // it was no setting yet
+	case strings.HasPrefix(words, shellHeader) && p.step == nil && p.format < OneShellFormat: // it was no setting yet
 		p.prose = append(p.prose, indent+words)
 	case strings.HasPrefix(words, shellHeader) && p.step == nil:
 		p.file.Shell = words[len(shellHeader):]
 		if !slices.Contains([]string{"bash", "sh", "dash"}, p.file.Shell) {
 			return fmt.Errorf("the shell must be bash, sh or dash, not %.80q", p.file.Shell)
 		}
+	case strings.HasPrefix(words, assumeHeader) && p.step == nil && p.format < CurrentFormat: // likewise
+		p.prose = append(p.prose, indent+words)
+	case strings.HasPrefix(words, assumeHeader) && p.step == nil:
+		return p.file.assume(words[len(assumeHeader):])
 	case (words == randomKeysHeader || words == namespaceHeader) && p.step == nil:
 		p.formerSettings = append(p.formerSettings, words)
-	case p.step == nil && p.format == CurrentFormat && saltSyntax().MatchString(words):
+	case p.step == nil && p.format >= OneShellFormat && saltSyntax().MatchString(words):
 		p.file.salt = words[len(saltHeader):]
 	case p.step == nil && clientsSyntax().MatchString(words):
 		p.file.clients = strings.Fields(words[len(clientsHeader):])

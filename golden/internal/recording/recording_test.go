@@ -178,7 +178,7 @@ func TestDateOfAnEarlierDay(t *testing.T) {
 	}
 }
 
-const edited = `# kuberow recording, format 7
+const edited = `# kuberow recording, format 8
 # About the file.
 $ client
 # About the rule.

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-const newFile = "# kuberow recording, format 7\n$ client\n"
+const newFile = "# kuberow recording, format 8\n$ client\n"
 
 func merged(t *testing.T, text string, scripts ...string) *File {
 	t.Helper()

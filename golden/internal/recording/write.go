@@ -31,6 +31,7 @@ func (f *File) String() string {
 	if f.Simulation != "" {
 		lines = append(lines, simulationHeader+f.Simulation)
 	}
+	lines = append(lines, prefixed(assumeHeader, f.Assumed)...)
 	if f.Seed != "" {
 		lines = append(lines, seedHeader+f.Seed)
 	}

@@ -85,7 +85,7 @@ func TestGeneratedBodiesSurviveTheFile(t *testing.T) {
 	}
 }
 
-const nested = `# kuberow recording, format 7
+const nested = `# kuberow recording, format 8
 $ client
 ignore field spec.args[0]
 
@@ -144,7 +144,7 @@ func TestUpdateConvertsFormat3(t *testing.T) {
 		t.Errorf("the file fails as\n%s", f)
 	}
 	wantMatch(t, record(t, flat, script).String(),
-		`(?s)format 7.*# About the key.\n    stringData:\n      key: <varies:5>.*OK\n    spec.ports\[0\].port: 80`)
+		`(?s)format 8.*# About the key.\n    stringData:\n      key: <varies:5>.*OK\n    spec.ports\[0\].port: 80`)
 }
 
 func wantMatch(t *testing.T, text, pattern string) {
