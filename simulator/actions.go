@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"path"
@@ -67,7 +68,7 @@ func (a *action) start() {
 	case a.Probe && c.now().Before(c.skipsTo) && !c.pod.runtime.reports.jumpEnd.IsZero():
 		c.pod.runtime.kernel.After(jumpLanding, a.start) // a suspended script must not fail its probes
 	case a.GRPC:
-		a.assume("gRPC")
+		a.finish(c.pod.host.ProbeGRPC(uint16(a.Port)), false)
 	case !ownHost:
 		a.assume("the host field of a probe or hook")
 	case a.Request != nil:
@@ -88,7 +89,18 @@ func (a *action) responded(status int, _ string, err error) {
 
 func (a *action) exec() {
 	c := a.container
-	process, err := c.processes.Start(kernel.Command{Args: a.Command, Stdout: a, Stderr: a, OnExit: a.exited})
+	var process *kernel.Process
+	unanswered := func(what string) {
+		if a.result != nil { // a hook has left a process behind
+			return
+		}
+		c.pod.host.Changed() // the server may be in another pod, so the probe must not rest
+		a.assume(what)
+		process.SignalSession(kernel.SIGKILL) // it might retry forever
+	}
+	process, err := c.processes.Start(kernel.Command{
+		Args: a.Command, Stdout: a, Stderr: a, OnExit: a.exited, OnUnanswered: unanswered,
+	})
 	if err != nil {
 		a.finish(&kubelet.StartError{ID: c.ID, Err: fmt.Errorf("unable to start container process: %w", err)}, false)
 		return
@@ -131,6 +143,10 @@ func (a *action) assume(what string) {
 
 func (a *action) finish(err error, steady bool) {
 	if a.result != nil {
+		return
+	}
+	if unknown, ok := errors.AsType[*kernel.NotSimulatedError](err); ok {
+		a.assume(unknown.What)
 		return
 	}
 	c := a.container

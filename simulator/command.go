@@ -224,6 +224,7 @@ func (c *container) loggedCommand(args []string) kernel.Command {
 func (c *container) commandExited(e kernel.Exit) {
 	// kubectl run -i waits for the container, so it must not be kept running.
 	interactive := c.attached || c.spec().StdinOnce
+	c.stoppedAtSetting = e.NotSimulated != nil && e.NotSimulated.IsSetting
 	switch {
 	case !c.running():
 	case c.pinned && (c.planned != nil || !interactive):

@@ -53,6 +53,8 @@ type container struct {
 
 	namedPorts []uint16 // only for a described image; see namedPorts
 	usedVolume bool     // see watchUse
+
+	stoppedAtSetting bool // its command ended at a setting of a modelled server
 }
 
 // plannedExit is an exit that does not depend on the container's command.

@@ -15,7 +15,9 @@ import (
 // guessed reports a result that is a guess. what is the part that a running server lacks. It
 // is empty for a placeholder, which had its event when it started.
 func (c *container) guessed(guess imagemodel.Guess, what string) {
-	if what != "" {
+	if what != "" && guess.What != "" {
+		c.notSimulated(what, unansweredRequests)
+	} else if what != "" {
 		c.notSimulated(what, "the server sends a placeholder's response")
 	}
 	if report := c.pod.runtime.config.Guessed; report != nil {

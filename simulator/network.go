@@ -16,6 +16,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/model/addons"
+	"kuberow/internal/model/imagemodel"
 	"kuberow/internal/model/netmodel"
 	"kuberow/internal/model/nodeos"
 	"kuberow/simulator/internal/kernel"
@@ -77,12 +78,34 @@ func (p *pod) connect() {
 		p.host.UID = ""
 	}
 	p.host.OnAPIRequest = p.noteAPIRequest
+	p.host.OnUnknownSetting = func(server *kernel.Process, setting string) bool {
+		c := p.runtime.containers[server.Container.ID]
+		return c == nil || c.stopsAtSetting(setting)
+	}
 	p.host.OnChange = func() {
 		p.serverChanges++
 		p.disturb()
 		p.reportLoopback()
 		p.reportUnexpectedPort()
 	}
+}
+
+// unansweredRequests is the outcome of a part that a running server lacks.
+const unansweredRequests = "requests that depend on it get an error"
+
+// stopsAtSetting reports whether a server must give up at a setting that is not simulated: in favor of the image's
+// description, or because a grader supposes that it does not start. Otherwise, it records an event.
+func (c *container) stopsAtSetting(setting string) bool {
+	if c.image.Description != nil {
+		return true
+	}
+	if assume := c.pod.runtime.config.AssumeExit; assume != nil {
+		if _, exits := assume(c.identified(imagemodel.Guess{Kind: imagemodel.GuessedSetting, What: setting})); exits {
+			return true
+		}
+	}
+	c.notSimulated(setting, unansweredRequests)
+	return false
 }
 
 // placeholderPorts returns the TCP ports that a container declares.
@@ -122,6 +145,7 @@ func namedPorts(config kubelet.ContainerConfig) (ports []uint16) {
 
 // placeholder returns a program that answers on the container's declared ports, or on all if it declares none.
 // A described image has its described ports, and perhaps those that the container declares or names.
+// A modelled server gets no such answers, except in an import, whose Services should respond without their inputs.
 func (c *container) placeholder() kernel.Program {
 	ports := append(placeholderPorts(c.spec()), c.namedPorts...)
 	return func(p *kernel.Process) int {
@@ -130,6 +154,13 @@ func (c *container) placeholder() kernel.Program {
 			if ports == nil {
 				return p.Linger(kernel.Forever)
 			}
+		}
+		if (c.image.HasServer || c.stoppedAtSetting) && !c.suspended {
+			if c.image.Description == nil {
+				ports = nil
+			}
+			network.MayListen(p, ports)
+			return p.Linger(kernel.Forever)
 		}
 		if addons.Of(c.Image) == addons.IngressNginx {
 			network.ListenAsIngress(p)

@@ -11,10 +11,19 @@ import (
 	"kuberow/internal/model/netmodel"
 )
 
-// reportUnexpectedPort records one Event if the pod opens a port that trace and diagnose would take for closed.
+// reportUnexpectedPort records one Event if the pod opens a port that trace and diagnose would take for closed, or
+// if the ports of its server are unknown.
 func (p *pod) reportUnexpectedPort() {
 	if p.hasUnexpectedPort || p.spec.Spec.HostNetwork {
 		return
+	}
+	for _, server := range p.host.MayListen() {
+		if c := p.runtime.containers[server.Container.ID]; c != nil && c.planned == nil && c.image.Description == nil {
+			p.hasUnexpectedPort = true
+			c.event(corev1.EventTypeNormal, imagemodel.UnexpectedPort,
+				"The server's ports are unknown, so a port that the real one opens may be closed here")
+			return
+		}
 	}
 	for _, l := range p.host.Listeners() {
 		port := l.Addr.Port()

@@ -40,7 +40,7 @@ func TestSimulationModes(t *testing.T) {
 			"Ready", "Ready", ""},
 		"one connection": {shell("nc -l -p 80; sleep 999") + ", readinessProbe: {tcpSocket: {port: 80}}", "",
 			"Unready", "Ready", "refused"},
-		"gRPC probe": {sleeper + "readinessProbe: {grpc: {port: 1}}", "", "Ready", "Ready", "gRPC is not simulated"},
+		"gRPC probe": {sleeper + "readinessProbe: {grpc: {port: 1}}", "", "Unready", "Ready", "refused"},
 		"server that breaks": {"image: agnhost, args: [liveness], readinessProbe: {httpGet: {path: /healthz, port: 8080}}",
 			"", "Unready", "Ready", "statuscode: 500"},
 		"failed hook": {sleeper + "lifecycle: {postStart: {exec: {command: ['false']}}}", "",

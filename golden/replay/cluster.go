@@ -37,6 +37,7 @@ type cluster struct {
 	skippedTests descriptions           // the containers of test pods that succeeded without running
 	standIns     descriptions           // all containers, probes and hooks that did not run
 	placeholder  atomic.Pointer[string] // the latest image whose placeholder answered or refused a client
+	unanswered   atomic.Pointer[string] // what a server lacked for a request from outside the pods
 }
 
 type descriptions struct{ set sync.Map }
@@ -101,6 +102,9 @@ func clusterConfig(f *recording.File) server.Config {
 func (c *cluster) noteGuess(g imagemodel.Guess) {
 	if g.Kind == imagemodel.GuessedResponse && !g.Probe || g.Kind == imagemodel.GuessedClosedPort {
 		c.placeholder.Store(&g.Image)
+	}
+	if g.Outside {
+		c.unanswered.Store(&g.What)
 	}
 }
 

@@ -129,6 +129,7 @@ func (s *session) runCompared(ctx context.Context, step *recording.Step, waits *
 	if _, err := s.shell.ask(ctx, noteDirectory); err != nil {
 		return s.cannotRun(ctx, step, "", err)
 	}
+	s.cluster.unanswered.Store(nil)
 	output, exit, err := s.execute(ctx, step, step.Runnable(), waits)
 	isExpected := err == nil && (exit == 0 || exit == step.Exit())
 	if !isExpected {
@@ -140,6 +141,9 @@ func (s *session) runCompared(ctx context.Context, step *recording.Step, waits *
 	}
 	s.run.End(output, exit)
 	s.shell.kept.add([]byte(output))
+	if what := s.cluster.unanswered.Load(); what != nil { // the output may have only the status of that error
+		return fmt.Errorf("the command %w: %s is not simulated.\n%s", errCannotRun, screen.Plain(*what), programRemedy)
+	}
 	if isExpected && exit == 0 && abandoned().MatchString(output) { // a pipe or a later command has dropped the status
 		failure := commandError{step: step, output: s.run.Hide(output), advice: "\n" + programRemedy}
 		return fmt.Errorf("the command %w: %s", errCannotRun, failure.describe())

@@ -5,11 +5,12 @@ type GuessKind int
 
 // The kinds of guess.
 const (
-	// GuessedResponse is a placeholder's response to an HTTP request.
+	// GuessedResponse is a placeholder's response to a request or, with What, a modelled server's error in its place.
 	GuessedResponse GuessKind = iota + 1
 	// GuessedOpenPort is a connection that a placeholder accepted, because its container declares that port or none.
 	GuessedOpenPort
 	// GuessedClosedPort is a connection that was refused, because a placeholder's container declares only other ports.
+	// With What, it is a modelled server whose ports are unknown.
 	GuessedClosedPort
 	// GuessedCommand is a command that stopped at a program, flag or file that is not simulated.
 	GuessedCommand
@@ -17,7 +18,7 @@ const (
 	GuessedProgram
 	// GuessedFiles is a container, hook or download that did not run, and may have written files that others read.
 	GuessedFiles
-	// GuessedPeer is the client's side of a response or a connection that a placeholder decided.
+	// GuessedPeer is the client's side of a response or a connection that is one of these guesses.
 	GuessedPeer
 
 	// The next kinds are containers whose exit is unknown. A grader can choose it.
@@ -51,6 +52,7 @@ type Guess struct {
 	Port                             uint16
 	Path                             string // of a GuessedResponse
 	Probe                            bool   // the GuessedResponse went to a probe or hook of the kubelet
+	Outside                          bool   // the GuessedResponse with What went to a client outside the pods
 	AnyPort                          bool   // the GuessedOpenPort is of a container that declares none
 	Shared                           bool   // the GuessedFiles are in a volume that other pods can mount
 	What                             string // what is not simulated

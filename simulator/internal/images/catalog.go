@@ -48,7 +48,7 @@ var catalog = []*definition{
 	apache(alpine).forTags(alpineTag), apache(debian),
 	redisImage(alpine).forTags(alpineTag), redisImage(debian),
 
-	entrypoint("pause", nil, "/pause", servers.Pause).withUser(65535).withMemory(mib / 4),
+	entrypoint("pause", nil, "/pause", servers.Pause).withoutServer().withUser(65535).withMemory(mib / 4),
 	entrypoint("agnhost", alpine, "/agnhost", servers.Agnhost, "pause").with("/usr/bin/agnhost", servers.Agnhost).
 		with("/agnhost-2", servers.Agnhost).withBIND().withTools("bash curl iperf openssl socat ss"),
 	entrypoint("serve_hostname serve-hostname", busybox, "/serve_hostname", servers.ServeHostname),
@@ -56,8 +56,8 @@ var catalog = []*definition{
 	entrypoint("hashicorp/http-echo", nil, "/http-echo", servers.HTTPEcho).
 		withUser(65532).withEnv("ECHO_TEXT=hello-world"),
 	entrypoint("ahmet/app-on-two-ports", alpine, "/app", servers.TwoPorts),
-	entrypoint("vish/stress", nil, "/stress", servers.GoStress),
-	entrypoint("progrium/stress", ubuntu, "/usr/bin/stress", servers.Stress),
+	entrypoint("vish/stress", nil, "/stress", servers.GoStress).withoutServer(),
+	entrypoint("progrium/stress", ubuntu, "/usr/bin/stress", servers.Stress).withoutServer(),
 	system("polinux/stress", alpine, "/bin/sh").with("/usr/local/bin/stress", servers.Stress).withTools("bash"),
 
 	application("liveness", nil, "/server", servers.Liveness),
@@ -85,7 +85,9 @@ func system(names string, b *base, cmd ...string) *definition {
 
 // application defines an image with a program that a container's arguments replace.
 func application(names string, b *base, file string, program kernel.Program) *definition {
-	return system(names, b, file).with(file, program).withMemory(4 * mib)
+	d := system(names, b, file)
+	d.HasServer = true
+	return d.with(file, program).withMemory(4 * mib)
 }
 
 // entrypoint defines an image with a program that receives a container's arguments.
@@ -103,6 +105,7 @@ func busyboxImage() *definition {
 func node(names string, program kernel.Program) *definition {
 	d := system(names, debian, "node", "server.js").with("/usr/local/bin/node", servers.Script("/server.js", program))
 	d.files = []vfs.Entry{textFile("/server.js", "// This application is simulated. Its source is not run.\n")}
+	d.HasServer = true
 	return d.withTools("curl npm wget " + procps).withMemory(12 * mib)
 }
 
@@ -115,7 +118,7 @@ func curl(names string, uid, gid int) *definition {
 		d.user = "curl_user:x:100:101::/home/curl_user:/sbin/nologin"
 		d.files = []vfs.Entry{{Path: d.Dir, Mode: fs.ModeDir | 0o755, UID: uid, GID: gid}}
 	}
-	return d.withTools("curl").withMemory(mib / 2)
+	return d.withoutServer().withTools("curl").withMemory(mib / 2)
 }
 
 func nginx(b *base) *definition {
@@ -172,6 +175,11 @@ func (d *definition) forTags(tags *regexp.Regexp) *definition {
 
 func (d *definition) with(file string, program kernel.Program) *definition {
 	d.programs[file] = program
+	return d
+}
+
+func (d *definition) withoutServer() *definition {
+	d.HasServer = false
 	return d
 }
 

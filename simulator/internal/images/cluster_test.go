@@ -111,7 +111,7 @@ func (c *cluster) run(name, reference string, args ...string) *pod {
 			Network: p.host, UnknownImage: !image.Known, MemoryLimit: 200 << 20,
 		})
 		command := kernel.Command{Args: slices.Concat(image.Entrypoint, args), Stdout: &p.log, Stderr: &p.log}
-		command.OnExit = p.replaceIfNotSimulated
+		command.OnExit = func(e kernel.Exit) { p.replaceIfNotSimulated(e, image.HasServer) }
 		if _, err := p.Start(command); err != nil {
 			c.Fatal(err)
 		}
@@ -120,13 +120,17 @@ func (c *cluster) run(name, reference string, args ...string) *pod {
 }
 
 // replaceIfNotSimulated starts a placeholder server, as the simulated runtime does.
-func (p *pod) replaceIfNotSimulated(e kernel.Exit) {
+func (p *pod) replaceIfNotSimulated(e kernel.Exit, hasServer bool) {
 	if e.NotSimulated == nil {
 		return
 	}
 	p.Container = p.Kernel().NewContainer(p.ContainerConfig)
 	_, err := p.Start(kernel.Command{Args: []string{"simulated"}, Program: func(main *kernel.Process) int {
-		servers.Placeholder(main, "app:1", nil)
+		if hasServer {
+			network.MayListen(main, nil)
+		} else {
+			servers.Placeholder(main, "app:1", nil)
+		}
 		return main.Linger(kernel.Forever)
 	}})
 	if err != nil {

@@ -28,6 +28,7 @@ import (
 type Image struct {
 	// Known is false if the image is not in the table. It then has no command, but a shell and tools for exec.
 	Known           bool
+	HasServer       bool // it is modelled, so no placeholder may replace it
 	Entrypoint, Cmd []string
 	Env             []string // NAME=value, including PATH
 	Dir             string

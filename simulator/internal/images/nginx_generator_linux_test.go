@@ -14,12 +14,15 @@ import (
 type nginxCase struct {
 	name     string
 	files    map[string]string // nginx.conf, and what it includes
+	globals  string            // for nginx -g
 	requests []nginxCall
 }
 
 type nginxCall struct {
 	socket int // 0 for ADDR0
 	text   string
+	// checksPort makes nginx get the request even if the simulated response is unknown. It must then respond.
+	checksPort bool
 }
 
 // Each document has its own name as its content. Nobody can read one named secret.

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"kuberow/internal/model/imagemodel"
+	"kuberow/simulator/internal/kernel"
 	"kuberow/simulator/internal/vfs"
 )
 
@@ -35,13 +36,18 @@ const (
 
 // nginxOutcome is what one nginx did with a case.
 type nginxOutcome struct {
-	unknown   string // what the simulator said that it lacks
+	unknown   string // what the simulator lacked to start
+	setting   string // what it lacks, although it started
 	rejection string // the error with which nginx stopped
 	responses []string
 }
 
 // nginxScore counts the comparisons.
-type nginxScore struct{ served, rejected, unknown, responses, unknownResponses int }
+type nginxScore struct {
+	served, rejected, unknown   int // configurations
+	responses, unknownResponses int
+	errors, answers             int // responses that a setting made unknown, and others from an open port
+}
 
 // findNginx skips the test without nginx. CI has it, and fails on a skipped test.
 func findNginx(t *testing.T) string {
@@ -90,6 +96,9 @@ func (s *nginxScore) compare(t *testing.T, c nginxCase) {
 		}
 		want := bed.runNginx(got.responses)
 		switch {
+		case got.setting != "" && want.rejection != "": // the simulator cannot judge that setting
+			t.Log(want.rejection)
+			s.unknown++
 		case got.rejection != want.rejection:
 			t.Errorf("got the error %q, want %q", got.rejection, want.rejection)
 		case want.rejection != "":
@@ -97,7 +106,7 @@ func (s *nginxScore) compare(t *testing.T, c nginxCase) {
 			s.rejected++
 		default:
 			s.served++
-			s.compareResponses(t, c, got.responses, want.responses)
+			s.compareResponses(t, c, got, want.responses)
 		}
 		for _, name := range slices.Sorted(maps.Keys(c.files)) {
 			if t.Failed() {
@@ -107,13 +116,21 @@ func (s *nginxScore) compare(t *testing.T, c nginxCase) {
 	})
 }
 
-func (s *nginxScore) compareResponses(t *testing.T, c nginxCase, got, want []string) {
+func (s *nginxScore) compareResponses(t *testing.T, c nginxCase, outcome nginxOutcome, want []string) {
+	got := outcome.responses
 	for i, call := range c.requests {
 		s.responses++
-		if got[i] == unknownResponse {
+		switch {
+		case got[i] == unknownResponse && want[i] == noResponse:
+			t.Errorf("socket %d is open, but nginx has closed it", call.socket)
+		case got[i] == unknownResponse && outcome.setting != "":
+			s.errors++
+		case got[i] == unknownResponse:
 			s.unknownResponses++
-		} else if got[i] != want[i] {
+		case got[i] != want[i]:
 			t.Errorf("%q\n got %s\nwant %s", call.text, got[i], want[i])
+		case got[i] != noResponse:
+			s.answers++
 		}
 	}
 }
@@ -189,8 +206,12 @@ func (b *nginxBed) simulate() (outcome nginxOutcome) {
 		mounts := append(slices.Clone(p.FS.Mounts()), vfs.Mount{Path: b.dir, Volume: files})
 		p.FS = vfs.New(p.FS.User, c.kernel.Now, mounts...)
 		p.OnGuess = func(imagemodel.Guess, string) { guessed = true }
+		p.host.OnUnknownSetting = func(_ *kernel.Process, setting string) bool {
+			outcome.setting = setting
+			return false
+		}
 	})
-	output, exit := p.exec("nginx", "-c", b.dir+"/nginx.conf")
+	output, exit := p.exec(append([]string{"nginx"}, b.arguments()...)...)
 	if exit.NotSimulated != nil {
 		return nginxOutcome{unknown: exit.NotSimulated.What}
 	}
@@ -204,13 +225,17 @@ func (b *nginxBed) simulate() (outcome nginxOutcome) {
 			response = exchangeWithNginx(conn, call)
 		}
 		c.kernel.Do(func() {
-			if guessed {
+			if guessed && strings.HasPrefix(response, "501 ") {
 				response = unknownResponse
 			}
 		})
 		outcome.responses = append(outcome.responses, response)
 	}
 	return outcome
+}
+
+func (b *nginxBed) arguments() []string {
+	return []string{"-c", b.dir + "/nginx.conf", "-g", b.globals}
 }
 
 func (b *nginxBed) writeFiles() {
@@ -233,7 +258,8 @@ func (b *nginxBed) writeFiles() {
 func (b *nginxBed) runNginx(simulated []string) (outcome nginxOutcome) {
 	b.writeFiles()
 	var log strings.Builder
-	nginx := exec.CommandContext(b.Context(), findNginx(b.T), "-p", b.dir, "-c", b.dir+"/nginx.conf", "-e", "stderr")
+	nginx := exec.CommandContext(b.Context(), findNginx(b.T), "-p", b.dir, "-e", "stderr")
+	nginx.Args = append(nginx.Args, b.arguments()...)
 	nginx.Env = []string{"NGINX=3;4;5;"} // with inherited sockets, nginx stays in the foreground
 	nginx.ExtraFiles = b.sockets
 	nginx.Stderr = &log
@@ -256,7 +282,7 @@ func (b *nginxBed) runNginx(simulated []string) (outcome nginxOutcome) {
 	}
 	for i, call := range b.requests {
 		response := unknownResponse
-		if simulated == nil || simulated[i] != unknownResponse {
+		if simulated == nil || simulated[i] != unknownResponse || call.checksPort {
 			response = exchangeWithNginx(conns[i], call)
 		}
 		conns[i].Close()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,9 +32,53 @@ func TestNginxReloads(t *testing.T) {
 	web.check("kill -HUP 1; sleep 1; curl -s localhost:81", 0, "new")
 	web.checkLog(`*[emerg] 1#1: unexpected "}"*`)
 
-	web.check(withSite("expires 1h;")+"nginx -s reload", 126, `*directive "expires" in * is not simulated`+"\n")
-	web.exec("sh", "-c", "kill -HUP 1")
-	web.check("curl -s localhost:81", 0, "*simulated response*")
+	const lacks = `*directive "expires" in * is not simulated` + "\n"
+	web.check(withSite("expires 1h;")+"nginx -t", 126, lacks)
+	web.check("nginx -s reload; sleep 1; curl -si localhost", 0, "*HTTP/1.1 501 "+lacks)
+	web.check("curl -s localhost:81", 7, "")
+}
+
+// The ports are those that nginx's documentation of listen gives.
+func TestNginxOpensThePortsOfUnknownForms(t *testing.T) {
+	const site = "http { server { listen 80; return 200; } server { listen %s; } }"
+	for config, want := range map[string]string{
+		fmt.Sprintf(site, "443 ssl"):                    "0.0.0.0:80 0.0.0.0:443",
+		fmt.Sprintf(site, "443 quic"):                   "0.0.0.0:80",
+		fmt.Sprintf(site, "unix:/tmp/s"):                "0.0.0.0:80",
+		fmt.Sprintf(site, "localhost:81"):               "0.0.0.0:80 127.0.0.1:81",
+		fmt.Sprintf(site, "[::]:81 ssl"):                "0.0.0.0:80",
+		fmt.Sprintf(site, "[::]:81 ipv6only=off"):       "0.0.0.0:80 0.0.0.0:81",
+		"http { server { listen 127.0.0.1; } }":         "127.0.0.1:80",
+		"stream { server { listen 53 udp; } }":          "",
+		"stream { include /tmp/tcp; }":                  "0.0.0.0:6379",
+		"mail { server { listen 25; protocol smtp; } }": "0.0.0.0:25",
+	} {
+		web := newCluster(t).run("web", "nginx", "sleep", "1d")
+		web.check("echo 'server { listen 6379; }' >/tmp/tcp; echo 'events {} "+config+"' >/tmp/c; nginx -c /tmp/c", 0, "*")
+		var got []string
+		for _, l := range web.host.Listeners() {
+			got = append(got, l.Addr.String())
+			if port := l.Addr.Port(); port != 80 {
+				for _, scheme := range []string{"http", "https"} {
+					web.check(fmt.Sprintf("curl -si %s://localhost:%d", scheme, port), 0, "*HTTP/1.1 501 *not simulated\n")
+				}
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got the sockets %q, want %q", config, got, want)
+		}
+	}
+}
+
+func TestProxiesPassOnWhatIsNotSimulated(t *testing.T) {
+	c := newCluster(t)
+	c.runNginx("web", "location /admin { deny all; }")
+	proxy := c.runNginx("proxy", "error_page 404 =200 /admin; location /admin { proxy_pass http://web; }")
+	ingress := c.model.Addresses.Ingress.String()
+	for _, target := range []string{"localhost/admin", "localhost/missing", "-H Host:web.test " + ingress + "/admin"} {
+		proxy.check("curl -so /dev/null -w '%{http_code}' 2>&- "+target, 0,
+			`kuberow: the nginx directive "deny" in * is not simulated`+"\n501")
+	}
 }
 
 // The messages are those of nginx 1.22.
@@ -98,7 +143,7 @@ func TestNginxProxiesToServices(t *testing.T) {
 			guesses = append(guesses, g)
 		}
 	}
-	proxy.check("curl -s localhost/desk localhost/outside", 0, "*simulated response*")
+	proxy.check("curl -s localhost/desk localhost/outside", 0, "*outside the cluster is not simulated\n")
 	if len(guesses) != 1 || guesses[0].Path != "/outside" {
 		t.Errorf("got the guesses %+v", guesses)
 	}
@@ -122,8 +167,9 @@ func TestNginxResolvesHostsAtItsStart(t *testing.T) {
 	if exit, _ := early.Main().Result(); exit.Code != 1 {
 		t.Errorf("nginx ended with %+v", exit)
 	}
-	outside := c.runNginx("outside", "location / { proxy_pass http://example.com; }")
-	outside.checkLog("*outside the cluster*not simulated\n")
+	outside := c.runNginx("outside", "location /a { proxy_pass http://example.com; } location / { return 200 own; }")
+	outside.check("curl -s localhost/a", 0, "*outside the cluster*not simulated\n")
+	outside.check("curl -s localhost", 0, "own")
 }
 
 // A probe that passes rests until its pod changes, so it would miss that the backend has gone.

@@ -23,6 +23,10 @@ func TestPortsAreCurrent(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		hasServer := len(server.Ports) > 0 || server.Name == "agnhost" // whose default command only pauses
+		if images.Lookup(reference).HasServer != hasServer {
+			t.Errorf("%s: HasServer should be %t", reference, hasServer)
+		}
 		if len(server.Ports) > 0 {
 			lines = append(lines, string(line))
 		}

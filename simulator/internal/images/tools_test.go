@@ -138,8 +138,11 @@ func TestRedis(t *testing.T) {
 	db.check("redis-cli ping", 1, "Could not connect to Redis at 127.0.0.1:6379: Connection refused\n")
 	db.check("redis-server absent.conf", 1, "*can't open config file*")
 	db.check("echo maxmemory lots | redis-server -", 1, "*FATAL CONFIG FILE ERROR*maxmemory lots*")
-	db.check("redis-server --replicaof leader 6379", 126, "*setting replicaof is not simulated\n")
-	db.check("echo REDIS0011 >real; redis-server --dbfilename real", 126, "*did not write is not simulated\n")
+	db.check("redis-server --include other.conf", 126, "*setting include is not simulated\n")
+	db.check("redis-server --replicaof leader 6379 --port 7000 & redis-cli -p 7000 ping; redis-cli ping; kill $!; wait", 0,
+		"*ERR kuberow: redis-server with the setting replicaof is not simulated\n*6379: Connection refused\n")
+	db.check("echo REDIS0011 >real; redis-server --dbfilename real & redis-cli save; kill $!; wait; cat real", 0,
+		"*did not write is not simulated\nREDIS0011\n")
 
 	const start = "redis-server conf --requirepass 'a b' >/dev/null & export REDISCLI_AUTH='a b'; "
 	db.check("printf '# note\\nmaxmemory 2MB\\n' >conf; "+start+`
@@ -153,7 +156,7 @@ func TestRedis(t *testing.T) {
 
 	c.run("local", "redis", "--bind", "127.0.0.1", "-::1").check("redis-cli ping; redis-cli -h 10.244.0.2 ping", 1,
 		"PONG\n*refused\n")
-	c.run("unknown", "agnhost", "webhook")
+	c.run("unknown", "shop", "serve")
 	db.check("redis-cli -h 10.244.0.3 ping", 1, "*not a simulated Redis\n")
 	// A Secret that was made with echo ends in a newline.
 	c.run("echo", "redis", "--requirepass", "a\n").check("redis-cli -a 'a\n' ping", 0, "PONG\n")

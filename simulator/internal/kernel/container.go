@@ -105,6 +105,8 @@ type Command struct {
 	Terminal       *Terminal // replaces the three streams
 
 	OnExit func(Exit) // called inside the kernel; it must not block
+	// OnUnanswered receives what Process.Unanswered reports. It must not block.
+	OnUnanswered func(what string)
 }
 
 // Exit is the result of a process.
@@ -122,7 +124,8 @@ type session struct {
 	onExit func(Exit)
 	steps  int // in this time slice
 
-	assumed string
+	assumed      string
+	onUnanswered func(what string)
 }
 
 func (s *session) report(message string) {
@@ -183,7 +186,7 @@ func (p *Process) connect(command Command) {
 			p.Env = append(slices.Clip(p.Env), "TERM=xterm")
 		}
 	}
-	p.session = &session{leader: p, stderr: command.Stderr, onExit: command.OnExit}
+	p.session = &session{leader: p, stderr: command.Stderr, onExit: command.OnExit, onUnanswered: command.OnUnanswered}
 	if command.Stdin == nil {
 		command.Stdin = null{}
 	}

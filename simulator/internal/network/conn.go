@@ -27,6 +27,7 @@ type Conn struct {
 	secure   bool
 
 	serverName string // that the client sent in the TLS handshake
+	unanswered string // see Unanswered
 
 	// readableAt models a slow server. The client waits instead of the server, because a stopped clock advances only
 	// for the timers of the command that the user is running.
@@ -63,6 +64,9 @@ func (n *Network) open(source netip.Addr, to netip.AddrPort, l *Listener, hosts 
 func (c *Conn) StartTLS(serverName string) Certificate {
 	c.peer.secure = true
 	c.peer.serverName = serverName
+	if c.listener.Unknown != "" { // every client should get as far as that error
+		return PublicCertificate
+	}
 	return c.listener.Certificate
 }
 
@@ -111,7 +115,7 @@ func (c *Conn) Assume(what string) {
 	}
 }
 
-// assumePeer records that a placeholder has decided what a client gets.
+// assumePeer records that a real server might give a client something else.
 func assumePeer(client *kernel.Process, what string) {
 	client.Assume(what)
 	client.Guess(imagemodel.Guess{Kind: imagemodel.GuessedPeer, What: what}, "")
@@ -132,6 +136,9 @@ func guessedPort(conn *Conn, err error) string {
 func (r *Request) relay(conn *Conn, err error) {
 	if what := guessedPort(conn, err); what != "" {
 		r.Conn.Assume(what)
+	}
+	if what := unknownServer(err); what != "" {
+		r.Conn.leaveUnanswered(what)
 	}
 	if err == nil {
 		conn.relayTo = r.Conn.peer

@@ -39,6 +39,10 @@ func Dial(p *kernel.Process, to netip.AddrPort, deadline kernel.Instant) (*Conn,
 			if what := guessedPort(conn, err); what != "" {
 				assumePeer(p, what)
 			}
+			if what := unknownServer(err); what != "" {
+				assumePeer(p, what)
+				p.Unanswered(what)
+			}
 			if err == nil {
 				conn.dialer = p
 			}

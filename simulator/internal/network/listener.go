@@ -30,6 +30,10 @@ type Listener struct {
 	Fallback bool
 	// Described marks a port that a lab states, and that is therefore no guess.
 	Described bool
+	// Unknown, if set, is why no request to a Server on this port is simulated, with or without TLS.
+	Unknown string
+	// MayPassGRPC marks a proxy that may have a gRPC server behind it.
+	MayPassGRPC bool
 	// Accept takes over a connection. It must not block.
 	Accept func(*Conn)
 	// OnQuery, if set, is told about each DNS query to this port.
@@ -126,6 +130,9 @@ func (e guessedRefusal) explanation() string {
 // refusal returns the error for a port on which none of the hosts listens.
 func refusal(port uint16, hosts []*Host) error {
 	for _, h := range hosts {
+		if err := h.refuseUnknown(port); err != nil {
+			return err
+		}
 		var described []*kernel.Process
 		for _, l := range h.listeners {
 			if l.Described {

@@ -91,9 +91,13 @@ type Host struct {
 	OnDial func()
 	// OnAPIRequest is called before the API serves a request from this host. It may be nil, and must not block.
 	OnAPIRequest func(*http.Request)
+	// OnUnknownSetting is called by StartDespite, and reports whether the server must stop. It may be nil, and must not
+	// block.
+	OnUnknownSetting func(server *kernel.Process, setting string) (stops bool)
 
 	network   *Network
 	listeners []*Listener
+	unknown   []*unknownPorts
 }
 
 // AddHost connects a pod to the network.

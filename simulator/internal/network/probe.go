@@ -62,8 +62,24 @@ func (h *Host) ProbeTCP(port uint16) error {
 	return err
 }
 
+// ProbeGRPC always returns an error, because no modelled server speaks gRPC. It is a *kernel.NotSimulatedError if
+// another server may be behind the port. It never blocks.
+func (h *Host) ProbeGRPC(port uint16) error {
+	to := netip.AddrPortFrom(h.Addr, port)
+	err := errors.New("the server does not speak gRPC")
+	l := findListener(to, h)
+	if l == nil {
+		err = dialError{to, refusal(port, []*Host{h})}
+	}
+	if l != nil && (l.Fallback || l.Described || l.MayPassGRPC) || guessedPort(nil, err) != "" {
+		return &kernel.NotSimulatedError{What: "gRPC"}
+	}
+	return fmt.Errorf("failed to connect service %q: %w", to, err)
+}
+
 // ProbeHTTP sends a GET request from the node to the pod, and follows redirects to the same host. Unless the server
-// is slow, done is called before the kernel's time advances. It must not block.
+// is slow, done is called before the kernel's time advances. It must not block. Its error is a
+// *kernel.NotSimulatedError if the real response is unknown.
 func (h *Host) ProbeHTTP(request *http.Request, timeout time.Duration, done func(status int, body string, err error)) {
 	status := 0
 	body := ""
@@ -105,6 +121,9 @@ func (h *Host) get(p *kernel.Process, request *http.Request, deadline kernel.Ins
 		reply, err := conn.RoundTrip(Call{Method: http.MethodGet, URL: target, Header: header})
 		if err != nil {
 			return 0, "", err
+		}
+		if conn.unanswered != "" {
+			return 0, "", &kernel.NotSimulatedError{What: conn.unanswered}
 		}
 		if target = reply.Redirect(); target == nil || target.Hostname() != request.URL.Hostname() {
 			body, err := io.ReadAll(io.LimitReader(reply.Body, maxProbeBody))

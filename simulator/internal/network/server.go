@@ -140,7 +140,11 @@ func (s *Server) exchange(p *kernel.Process, c *Conn, request *http.Request) boo
 	}
 	request.RemoteAddr = c.Remote.String()
 	request.Body = io.NopCloser(bytes.NewReader(data))
-	response := s.Handler(&Request{Request: request, Data: data, Conn: c, server: s})
+	r := &Request{Request: request, Data: data, Conn: c, server: s}
+	if what := c.listener.Unknown; what != "" {
+		return c.respond(request, r.NotSimulated(what))
+	}
+	response := s.Handler(r)
 	if response.Stream != nil {
 		defer response.Stream.Close()
 	}
@@ -163,6 +167,10 @@ func (s *Server) log(w io.Writer, now time.Time, line string) {
 }
 
 func (c *Conn) reject(status int, message string) bool {
+	if what := c.listener.Unknown; what != "" { // the real server may speak another protocol
+		status = http.StatusNotImplemented
+		message = c.NotSimulated("", what) + "\n"
+	}
 	return c.respond(&http.Request{Close: true}, Text(status, message))
 }
 

@@ -1,7 +1,7 @@
 // Package nginxconf reads the part of nginx's configuration language that the simulator serves.
 //
-// Loading has three outcomes: a Config that the simulator understands fully, an *Error that would stop nginx too, or an
-// *UnsupportedError. Whenever it is uncertain what nginx would do, the outcome is the last.
+// Loading has three outcomes: a Config, an *Error that would stop nginx too, or an *UnsupportedError if not even the
+// ports are known. In a Config, a directive that is not simulated marks the blocks whose requests it may affect.
 package nginxconf
 
 import (
@@ -26,7 +26,13 @@ type Config struct {
 	TempDirs  []*Directive // those that end in _temp_path
 	Upstreams []Upstream   // every host to resolve at the start
 
+	// Unsupported is the first directive that is not simulated, or nil. nginx might reject it.
+	Unsupported *UnsupportedError
+	// MayPassGRPC means that nginx may pass gRPC calls to another server.
+	MayPassGRPC bool
+
 	inputs inputs
+	opaque []opaqueSocket
 }
 
 // Server is a server block.
@@ -36,6 +42,8 @@ type Server struct {
 	Names     []string    // in lowercase; "" if the block names none
 	Locations []*Location // prefix and exact
 	Patterns  []*Location // with a regular expression, in order
+
+	changesParsing bool // it has one of the parsingDirectives
 }
 
 // Listen is an address of a server.
@@ -51,8 +59,10 @@ type Location struct {
 	Exact bool
 	Proxy *Proxy // nil without proxy_pass
 
-	pattern       *regexp.Regexp // set if Path is a regular expression
+	pattern       *regexp.Regexp // set if Path is a regular expression that is simulated
 	skipsPatterns bool           // ^~
+	nests         bool           // it contains other locations
+	passes        bool           // it has proxy_pass, fastcgi_pass or the like
 	at            *Directive
 }
 
@@ -93,6 +103,19 @@ type Block struct {
 	parent     *Block
 	directives map[string][]*Directive
 	types      map[string]string // by extension; nil without a types block
+
+	unsupported *UnsupportedError // its first such directive
+}
+
+// Unsupported returns a directive of this or an enclosing block that is not simulated, or nil. Unless it is nil, the
+// block's other directives may have any arguments.
+func (b *Block) Unsupported() *UnsupportedError {
+	for ; b != nil; b = b.parent {
+		if b.unsupported != nil {
+			return b.unsupported
+		}
+	}
+	return nil
 }
 
 // Own returns the block's directives of one name, in order.
@@ -161,14 +184,17 @@ func errorAt(d *Directive, format string, args ...any) error {
 	return &Error{Message: fmt.Sprintf(format, args...), At: d}
 }
 
-// UnsupportedError names the first part of a configuration that is not simulated. It quotes no arguments, because they
-// may come from a Secret.
-type UnsupportedError struct{ What string }
+// UnsupportedError names a part of a configuration that is not simulated. It quotes no arguments, because they may come
+// from a Secret.
+type UnsupportedError struct {
+	What       string
+	hidesPorts bool // loading cannot continue past the directive
+}
 
 func (e *UnsupportedError) Error() string { return e.What + " is not simulated" }
 
 func unsupportedAt(d *Directive, what string) *UnsupportedError {
-	return &UnsupportedError{fmt.Sprintf("%s in %s", what, d.Position())}
+	return &UnsupportedError{What: fmt.Sprintf("%s in %s", what, d.Position())}
 }
 
 func unsupportedForm(d *Directive) *UnsupportedError {

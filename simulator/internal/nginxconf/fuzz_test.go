@@ -74,7 +74,7 @@ func checkConfig(t *testing.T, c *Config, options Options) {
 		t.Error("the configuration differs from its own files")
 	}
 	for _, addr := range c.Sockets() {
-		if addr.Port() == 0 || c.DefaultServer(addr) == nil {
+		if addr.Port() == 0 || c.DefaultServer(addr) == nil && c.UnsupportedOn(addr.Port()) == nil {
 			t.Errorf("no server responds at %s", addr)
 		}
 	}
@@ -82,6 +82,9 @@ func checkConfig(t *testing.T, c *Config, options Options) {
 		for _, l := range s.Locations {
 			if found, redirect := s.findByPath(l.Path); found == nil || found.Path != l.Path || redirect {
 				t.Errorf("the location %q does not match its own path", l.Path)
+			}
+			if l.Unsupported() != nil {
+				continue
 			}
 			if l.Size("client_max_body_size", "1m") < 0 || l.Duration("proxy_read_timeout", 0) < 0 {
 				t.Errorf("the location %q has a negative limit", l.Path)

@@ -43,25 +43,25 @@ type Options struct {
 // loader reads directives in nginx's order, so that the first mistake is the one that nginx reports.
 type loader struct {
 	Options
-	config      *Config
-	source      strings.Builder
-	depth       int
-	unsupported *UnsupportedError // the first
-	hasModules  bool              // a loaded module may define any directive
+	config     *Config
+	source     strings.Builder
+	depth      int
+	hasModules bool // a loaded module may define any directive
 
 	// These are the blocks that are being read.
 	server   *Server
 	location *Location
-	upstream string
+	upstream *group
+	top      string // the name of the one at the top level
 
-	groups  map[string][]Upstream // the upstream blocks
-	proxies []*Proxy
+	groups  map[string]*group // the upstream blocks
+	proxies []*Location
 }
 
-// Load reads a configuration. It continues past what is unsupported, because a later mistake would still stop nginx.
+// Load reads a configuration.
 func Load(options Options) (*Config, error) {
 	main := &Block{}
-	l := &loader{Options: options, groups: map[string][]Upstream{}}
+	l := &loader{Options: options, groups: map[string]*group{}}
 	l.config = &Config{Main: main, HTTP: &Block{parent: main}}
 	l.config.inputs.command = options.Command
 	if err := l.statements(&scanner{rest: options.Globals}, main, inMain, endOfFile); err != nil {
@@ -75,9 +75,6 @@ func Load(options Options) (*Config, error) {
 	}
 	if main.Own("events") == nil {
 		return nil, &Error{Message: `no "events" section in configuration`}
-	}
-	if l.unsupported != nil {
-		return nil, l.unsupported
 	}
 	l.config.Text = l.source.String()
 	return l.config, l.linkProxies()
@@ -95,7 +92,7 @@ func (l *loader) readFile(name string, include *Directive, b *Block, in level) e
 	l.config.inputs.files = append(l.config.inputs.files, file{name, text})
 	if len(l.config.inputs.files) > maxFiles || l.source.Len() > MaxBytes {
 		what := fmt.Sprintf("an nginx configuration of over %d files or %d KiB", maxFiles, MaxBytes>>10)
-		return &UnsupportedError{what}
+		return &UnsupportedError{What: what}
 	}
 	return l.statements(&scanner{file: name, rest: text, line: 1}, b, in, endOfFile)
 }
@@ -156,22 +153,25 @@ func (l *loader) statements(s *scanner, b *Block, in level, closer byte) error {
 
 // directive handles one statement, and reads the block that it opens.
 func (l *loader) directive(s *scanner, d *Directive, opens bool, b *Block, in level) error {
+	if in == inMain {
+		l.top = d.Name
+	}
 	inner, innerLevel, err := l.accept(d, opens, b, in)
-	if unsupported, ok := errors.AsType[*UnsupportedError](err); ok {
-		if l.unsupported == nil {
-			l.unsupported = unsupported
-		}
+	unsupported, isUnsupported := errors.AsType[*UnsupportedError](err)
+	if isUnsupported && !unsupported.hidesPorts {
+		err = l.skip(d, unsupported, b, in)
+		inner = &Block{}
 		innerLevel = levelInside(d)
-	} else if err != nil {
-		return err
 	}
 	switch {
-	case !opens && d.Name == "include" && in != inTable && err == nil:
+	case err != nil:
+		return err
+	case !opens && d.Name == "include" && in != inTable && len(d.Args) == 1:
 		return l.include(d, b, in)
 	case !opens:
 		return nil
-	case strings.Contains(d.Name, "_by_lua"): // the block is in another language
-		return l.unsupported
+	case isUnsupported && strings.Contains(d.Name, "_by_lua"): // the block is in another language
+		return unsupported
 	}
 	if err := l.statements(s, inner, innerLevel, '}'); err != nil {
 		return err
@@ -263,7 +263,7 @@ func (l *loader) open(d *Directive, parent *Block, in level) (*Block, error) {
 	case "location":
 		return b, l.openLocation(d, b, in)
 	case "upstream":
-		return b, l.openUpstream(d)
+		return b, l.openUpstream(d, b)
 	case "types":
 		if parent.types == nil {
 			parent.types = map[string]string{}

@@ -57,6 +57,19 @@ func (l *loader) openLocation(d *Directive, b *Block, in level) error {
 	return nil
 }
 
+// skipLocation returns the block whose requests a location with an unsupported path may take.
+func (l *loader) skipLocation(d *Directive) *Block {
+	b := &Block{}
+	switch modifier, path := splitLocation(d.Args); {
+	case strings.HasPrefix(modifier, "~"):
+		l.server.Patterns = append(l.server.Patterns, &Location{Block: b, Path: path, at: d})
+	case modifier == "" && strings.HasPrefix(path, "@"): // only an unsupported directive can lead there
+	default:
+		return l.server.Block
+	}
+	return b
+}
+
 // splitLocation also finds a modifier that no space separates from the path.
 func splitLocation(args []string) (modifier, path string) {
 	if len(args) == 2 {
@@ -115,15 +128,16 @@ func (c *Config) checkLocations() error {
 }
 
 // FindLocation returns the location for a URI, or nil. redirect is set if the URI lacks only the final slash of a
-// location with proxy_pass, which nginx then has the client add.
+// location with proxy_pass, which nginx then has the client add. If the choice depends on a nested location or a
+// pattern that is not simulated, the result is the location that has it, which is Unsupported.
 func (s *Server) FindLocation(uri string) (best *Location, redirect bool) {
 	best, redirect = s.findByPath(uri)
-	if redirect || s.Patterns == nil || best != nil && (best.Exact || best.skipsPatterns) {
+	if redirect || s.Patterns == nil || best != nil && (best.Exact || best.skipsPatterns || best.nests) {
 		return best, redirect
 	}
 	subject := bytewise(uri)
 	for _, l := range s.Patterns {
-		if l.pattern.MatchString(subject) {
+		if l.pattern == nil || l.pattern.MatchString(subject) {
 			return l, false
 		}
 	}
@@ -137,7 +151,7 @@ func (s *Server) findByPath(uri string) (best *Location, redirect bool) {
 		case l.Exact && l.Path == uri:
 			return l, false
 		case l.Path == uri+"/":
-			redirect = redirect || l.Proxy != nil
+			redirect = redirect || l.passes
 			if withSlash == nil || l.Exact {
 				withSlash = l
 			}

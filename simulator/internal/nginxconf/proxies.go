@@ -1,6 +1,9 @@
 package nginxconf
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 const hostAndPort = `([A-Za-z0-9_][\w.-]*)(?::(\d{1,5}))?`
 
@@ -21,12 +24,19 @@ func newUpstream(d *Directive, host, portText string) (Upstream, error) {
 	return Upstream{Host: host, Port: port, At: d}, nil
 }
 
-func (l *loader) openUpstream(d *Directive) error {
-	l.upstream = strings.ToLower(d.Args[0])
-	if _, found := l.groups[l.upstream]; found {
+// group is an upstream block.
+type group struct {
+	*Block
+	servers []Upstream
+}
+
+func (l *loader) openUpstream(d *Directive, b *Block) error {
+	name := strings.ToLower(d.Args[0])
+	if l.groups[name] != nil {
 		return errorAt(d, "duplicate upstream %q", d.Args[0])
 	}
-	l.groups[l.upstream] = nil
+	l.upstream = &group{Block: b}
+	l.groups[name] = l.upstream
 	return nil
 }
 
@@ -36,12 +46,13 @@ func (l *loader) addUpstream(d *Directive) error {
 		return unsupportedForm(d)
 	}
 	u, err := newUpstream(d, parts[1], parts[2])
-	if u.Port == 0 {
-		u.Port = 80
+	if err != nil {
+		return err
 	}
-	l.groups[l.upstream] = append(l.groups[l.upstream], u)
+	u.Port = cmp.Or(u.Port, 80)
+	l.upstream.servers = append(l.upstream.servers, u)
 	l.config.Upstreams = append(l.config.Upstreams, u)
-	return err
+	return nil
 }
 
 func (l *loader) addProxy(d *Directive) error {
@@ -57,30 +68,35 @@ func (l *loader) addProxy(d *Directive) error {
 			`or inside named location, or inside "if" statement, or inside "limit_except" block`)
 	}
 	u, err := newUpstream(d, parts[1], parts[2])
+	if err != nil {
+		return err
+	}
 	p := &Proxy{URL: d.Args[0], Host: u.Host, Path: parts[3], Upstreams: []Upstream{u}}
 	if u.Port != 0 && u.Port != 80 {
 		p.Host += ":" + parts[2]
 	}
 	l.location.Proxy = p
-	l.proxies = append(l.proxies, p)
-	return err
+	l.location.passes = true
+	l.proxies = append(l.proxies, l.location)
+	return nil
 }
 
 // linkProxies connects each proxy_pass to the upstream block that it names, which may come later.
 func (l *loader) linkProxies() error {
 	for _, d := range l.config.HTTP.Own("upstream") {
-		if l.groups[strings.ToLower(d.Args[0])] == nil {
+		if g := l.groups[strings.ToLower(d.Args[0])]; g != nil && g.servers == nil && g.unsupported == nil {
 			return errorAt(d, "no servers are inside upstream")
 		}
 	}
-	for _, p := range l.proxies {
-		u := &p.Upstreams[0]
-		group, isGroup := l.groups[strings.ToLower(u.Host)]
+	for _, location := range l.proxies {
+		u := &location.Proxy.Upstreams[0]
+		g, isGroup := l.groups[strings.ToLower(u.Host)]
 		switch {
 		case isGroup && u.Port != 0:
 			return errorAt(u.At, "upstream %q may not have port %d", u.Host, u.Port)
 		case isGroup:
-			p.Upstreams = group
+			location.Proxy.Upstreams = g.servers
+			location.unsupported = cmp.Or(location.unsupported, g.unsupported)
 			continue
 		case u.Port == 0:
 			u.Port = 80

@@ -31,6 +31,7 @@ const (
 	Leading   = "(leading) "   // the first operand ends the options
 	Negatives = "(negatives) " // -5 is an operand
 	Count     = "(count) "     // -5 means -n 5
+	Settings  = "(settings) "  // they are a server's, so another one is a Process.UnknownSetting
 )
 
 // Parse parses args according to a spec such as "q|quiet O|output-document=", in which "=" marks an option with a
@@ -81,6 +82,9 @@ func (o *Options) parseOption(arg string, rest []string) []string {
 	}
 	for i := 1; i < len(arg); i++ {
 		name, mark := o.find(arg[i : i+1])
+		if name == "" && strings.Contains(o.spec, Settings) {
+			o.process.UnknownSetting("%s %s", o.command, arg)
+		}
 		if name == "" {
 			o.process.NotSimulated("%s %s", o.command, arg)
 		}

@@ -5,6 +5,7 @@ package redis
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -39,6 +40,8 @@ type server struct {
 	keys   map[string]string
 	size   int // of the keys, as charged against maxData
 
+	unknown string // if set, it is not simulated, and every command gets an error that says so
+
 	changes          int // that the dump file lacks
 	savePoints       []savePoint
 	hasOwnSavePoints bool
@@ -56,7 +59,7 @@ func Server(p *kernel.Process) int {
 		name := strings.ToLower(words[0])
 		p.Step(1)
 		if settings[name].valid == "" {
-			return p.UnknownSetting("redis-server with the setting %s", name)
+			s.skip(name, strings.Join(words[1:], " "))
 		} else if !s.configure(name, strings.Join(words[1:], " ")) {
 			p.Printf("*** FATAL CONFIG FILE ERROR ***\n>>> '%s'\nInvalid argument\n", strings.Join(words, " "))
 			return 1
@@ -66,6 +69,9 @@ func Server(p *kernel.Process) int {
 	if err := errors.Join(s.load(), s.listen()); err != nil {
 		s.log("# %v", err)
 		return 1
+	}
+	if s.unknown != "" {
+		return s.refuseCommands()
 	}
 	s.savePoints = parseSavePoints(s.config["save"])
 	s.lastSave = p.Monotonic()
@@ -147,13 +153,15 @@ func (s *server) listen() error {
 		if strings.Contains(host, ":") {
 			continue // pods have no IPv6 address
 		}
-		address := strings.NewReplacer("*", "0.0.0.0", "localhost", "127.0.0.1").Replace(host) + ":" + s.config["port"]
-		addr, err := netip.ParseAddrPort(strings.TrimPrefix(address, "-"))
-		if err == nil {
-			err = (&network.Listener{Addr: addr, Accept: connections.Accept}).Listen(s.Process)
-		}
-		if err != nil {
-			return fmt.Errorf("could not create server TCP listening socket %s: bind: %w", address, err)
+		for _, port := range s.ports() {
+			address := strings.NewReplacer("*", "0.0.0.0", "localhost", "127.0.0.1").Replace(host) + ":" + port
+			addr, err := netip.ParseAddrPort(strings.TrimPrefix(address, "-"))
+			if err == nil {
+				err = (&network.Listener{Addr: addr, Accept: connections.Accept}).Listen(s.Process)
+			}
+			if err != nil {
+				return fmt.Errorf("could not create server TCP listening socket %s: bind: %w", address, err)
+			}
 		}
 	}
 	return nil
@@ -162,7 +170,8 @@ func (s *server) listen() error {
 func (s *server) serve(conn *network.Conn) {
 	p := s.Kernel().Current()
 	authenticated := s.config["requirepass"] == ""
-	if s.config["protected-mode"] == "yes" && authenticated && !netmodel.IsLoopback(conn.Remote.Addr()) {
+	isProtected := s.config["protected-mode"] == "yes" && authenticated && s.unknown == ""
+	if isProtected && !netmodel.IsLoopback(conn.Remote.Addr()) {
 		fmt.Fprint(conn, encode(failure("DENIED Redis is running in protected mode, and no password is set")))
 		return
 	}
@@ -186,6 +195,9 @@ func (s *server) serve(conn *network.Conn) {
 		case name == "quit":
 			fmt.Fprint(file, encode(ok))
 			return
+		case s.unknown != "":
+			fmt.Fprint(file, encode(failure("ERR "+conn.NotSimulated("", s.unknown))))
+			continue
 		case name == "auth":
 			reply = s.authenticate(args[1:])
 			authenticated = authenticated || reply == ok
@@ -246,7 +258,8 @@ func (s *server) load() error {
 			s.changes = 0
 			return nil
 		} else if len(fields) != 2 || data[0] != '*' {
-			s.NotSimulated("loading a dump file that the simulator did not write")
+			s.unknown = cmp.Or(s.unknown, "loading a dump file that the simulator did not write")
+			return nil
 		}
 		s.set(fields[0], fields[1])
 	}

@@ -39,7 +39,7 @@ func Agnhost(p *kernel.Process) int {
 func ServeHostname(p *kernel.Process) int { return serveHostname(p, p.Args[1:]) }
 
 func serveHostname(p *kernel.Process, args []string) int {
-	o := options.Parse(p, args, "port= http close")
+	o := options.Parse(p, args, options.Settings+"port= http close")
 	port := o.String("port", "9376")
 	alwaysClose := o.Has("close")
 	mustListen(p, ":"+port, func(r *network.Request) network.Response {
@@ -83,7 +83,7 @@ func redirect(status int, location string) network.Response {
 }
 
 func netexec(p *kernel.Process, args []string) int {
-	port := options.Parse(p, args, "http-port= udp-port=").String("http-port", "8080")
+	port := options.Parse(p, args, options.Settings+"http-port= udp-port=").String("http-port", "8080")
 	mustListen(p, ":"+port, func(r *network.Request) network.Response {
 		response := handleNetexec(p, r)
 		response.Log = logLine(p, "GET %s", r.RequestURI)
@@ -111,9 +111,9 @@ func handleNetexec(p *kernel.Process, r *network.Request) network.Response {
 		if key := r.URL.Query().Get("key"); key != "" {
 			return textf("%s", r.Header.Get(key))
 		}
-		return notSimulated("netexec's /header without a key")
+		return r.NotSimulated("netexec's /header without a key")
 	case "/dial", "/envvar", "/exit", "/shell", "/shutdown", "/upload":
-		return notSimulated("netexec's " + r.URL.Path)
+		return r.NotSimulated("netexec's " + r.URL.Path)
 	}
 	return textf("NOW: %v", p.Now().UTC())
 }

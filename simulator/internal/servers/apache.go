@@ -5,6 +5,7 @@ import (
 	"html"
 	"io/fs"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"path"
 	"slices"
@@ -18,10 +19,12 @@ import (
 
 const (
 	apacheUser       = 33
-	apacheRoot       = "/usr/local/apache2/htdocs"
-	apacheLogs       = "/usr/local/apache2/logs"
+	maxApacheConfig  = 256 << 10
+	apacheHome       = "/usr/local/apache2"
+	apacheRoot       = apacheHome + "/htdocs"
+	apacheLogs       = apacheHome + "/logs"
 	apachePIDFile    = apacheLogs + "/httpd.pid"
-	apacheConfigFile = "/usr/local/apache2/conf/httpd.conf"
+	apacheConfigFile = apacheHome + "/conf/httpd.conf"
 	apacheConfig     = "# Only this configuration is simulated.\nListen 80\nDocumentRoot \"" + apacheRoot + "\"\n"
 	apachePage       = "<html><head>\n<title>%s</title>\n</head><body>\n<h1>%s</h1>\n%s</body></html>\n"
 )
@@ -40,49 +43,117 @@ func ApacheForeground(p *kernel.Process) int {
 	return p.Become(Apache, append([]string{"httpd", "-DFOREGROUND"}, p.Args[1:]...))
 }
 
-// Apache is the Apache HTTP Server with its default configuration. The variable HTTPD_VERSION holds its version.
+// Apache is the Apache HTTP Server. Of any configuration but the default, only the ports are simulated. The variable
+// HTTPD_VERSION holds its version.
 func Apache(p *kernel.Process) int {
-	o := options.Parse(p, p.Args[1:], "v D=")
+	o := options.Parse(p, p.Args[1:], options.Settings+"v D= f=")
 	requireNoArguments(p, o.Operands)
 	if o.Has("v") {
 		p.Printf("Server version: %s\n", apacheVersion(p))
 		return 0
 	}
-	readApacheConfig(p)
+	a := &apacheMaster{file: o.String("f", apacheConfigFile)}
+	if !path.IsAbs(a.file) {
+		a.file = path.Join(apacheHome, a.file)
+	}
 	if !slices.Contains(o.All("D"), "FOREGROUND") {
-		return daemonize(p, serveApache)
+		return daemonize(p, a.serve)
 	}
-	return serveApache(p)
-}
-
-// readApacheConfig abandons p's command unless the configuration is the image's.
-func readApacheConfig(p *kernel.Process) int {
-	if !isUnedited(p.FS(), apacheConfigFile, apacheConfig) {
-		p.UnknownSetting("httpd with a custom configuration")
-	}
-	return 0
+	return a.serve(p)
 }
 
 func apacheVersion(p *kernel.Process) string {
 	return path.Join("Apache", p.Getenv("HTTPD_VERSION")) + " (Unix)"
 }
 
-func serveApache(p *kernel.Process) int {
+// apacheMaster is a running httpd.
+type apacheMaster struct {
+	*kernel.Process
+	file      string
+	isCustom  bool
+	listeners []*network.Listener
+}
+
+func (a *apacheMaster) serve(p *kernel.Process) int {
+	a.Process = p
 	requireWorkerSwitch(p)
-	l := &network.Listener{Addr: network.AnyAddr(80)}
-	handler := func(r *network.Request) network.Response { return handleApache(p, r) }
-	if err := listenHTTP(p, l, &network.Server{Handler: handler, Log: p.Stdout()}); err != nil {
-		return p.Errorf("(98)%v: AH00072: make_sock: could not bind to address %s", err, l.Addr)
+	if status := a.configure(p); status != 0 {
+		return status
 	}
-	if err := writePIDFile(p, apachePIDFile); err != nil {
+	if err := writePIDFile(p, apachePIDFile); err != nil && !a.isCustom { // a custom one may name another file
 		return p.Errorf("(%d)%v: AH00099: could not create %s", errno(err), err, apachePIDFile)
 	}
 	fmt.Fprintf(p.Stderr(), "[%s] [mpm_event:notice] [pid %d] AH00489: %s configured -- resuming normal operations\n",
 		p.Now().UTC().Format("Mon Jan 02 15:04:05.000000 2006"), p.PID, apacheVersion(p))
 	for _, restart := range []kernel.Signal{kernel.SIGHUP, kernel.SIGUSR1} {
-		p.Handle(restart, func() { p.Fork(readApacheConfig) })
+		p.Handle(restart, func() { p.Fork(a.restart) })
 	}
 	return runWithPIDFile(p, kernel.SIGWINCH, func() string { return apachePIDFile })
+}
+
+// restart applies the current configuration. Unlike nginx, httpd exits if it cannot.
+func (a *apacheMaster) restart(p *kernel.Process) int {
+	if _, exited := a.Result(); !exited && a.configure(p) != 0 {
+		a.Exit(1)
+	}
+	return 0
+}
+
+// configure reads the configuration, and replaces the listeners. p is the running process.
+func (a *apacheMaster) configure(p *kernel.Process) (status int) {
+	const custom = "httpd with a custom configuration"
+	text, _ := p.FS().Peek(a.file, maxApacheConfig+1) // a file that is missing here may be in the real image
+	addrs, isComplete := apacheAddresses(string(text))
+	if addrs == nil || len(text) > maxApacheConfig {
+		p.UnknownSetting(custom)
+	}
+	unknown := ""
+	if a.isCustom = !isUnedited(p.FS(), a.file, apacheConfig); a.isCustom {
+		unknown = custom
+		network.StartDespite(p, custom)
+	}
+	if !isComplete {
+		network.MayListen(a.Process, nil)
+	}
+	for _, l := range a.listeners {
+		l.Close()
+	}
+	a.listeners = nil
+	handler := func(r *network.Request) network.Response { return handleApache(a.Process, r) }
+	for _, addr := range addrs {
+		l := &network.Listener{Addr: addr, Unknown: unknown}
+		if err := listenHTTP(a.Process, l, &network.Server{Handler: handler, Log: a.Stdout()}); err != nil {
+			return p.Errorf("(%d)%v: AH00072: make_sock: could not bind to address %s", errno(err), err, addr)
+		}
+		a.listeners = append(a.listeners, l)
+	}
+	return 0
+}
+
+// apacheAddresses returns those of a configuration's Listen lines. They are not complete if it includes other files,
+// or has such a line in a conditional section or with a variable.
+func apacheAddresses(config string) (addrs []netip.AddrPort, isComplete bool) {
+	isComplete = true
+	depth := 0
+	for line := range strings.Lines(strings.ToLower(config)) {
+		words := append(strings.Fields(line), "", "")
+		switch name := words[0]; {
+		case strings.HasPrefix(name, "</"):
+			depth--
+		case strings.HasPrefix(name, "<"):
+			depth++
+		case name == "include" || name == "includeoptional":
+			isComplete = false
+		case name == "listen":
+			addr, err := parseAddress(strings.Trim(words[1], `"`))
+			if err != nil || depth > 0 || !addr.Addr().Is4() {
+				isComplete = false
+			} else if !slices.Contains(addrs, addr) {
+				addrs = append(addrs, addr)
+			}
+		}
+	}
+	return addrs, isComplete
 }
 
 func handleApache(p *kernel.Process, r *network.Request) network.Response {

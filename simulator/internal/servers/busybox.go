@@ -14,17 +14,16 @@ const busyBoxErrorPage = "<HTML><HEAD><TITLE>%[1]s</TITLE></HEAD>\n<BODY><H1>%[1
 
 // BusyBoxHTTPD is BusyBox's httpd, without CGI or a configuration file.
 func BusyBoxHTTPD(p *kernel.Process) int {
-	o := options.Parse(p, p.Args[1:], "f v p= h=")
+	o := options.Parse(p, p.Args[1:], options.Settings+"f v p= h= c= r= u=")
 	home := o.String("h", p.Dir)
 	verbosity := len(o.All("v"))
 	root := p.Path(home)
 	if _, err := p.FS().Stat(root + "/"); err != nil {
 		return p.Errorf("can't change directory to '%s': %v", home, err)
 	}
-	for _, name := range []string{"/etc/httpd.conf", root + "/httpd.conf"} {
-		if _, err := p.FS().Stat(name); err == nil {
-			return p.UnknownSetting("httpd with a configuration file")
-		}
+	unknown := unknownBusyBoxSetting(p, o, root)
+	if unknown != "" {
+		network.StartDespite(p, unknown)
 	}
 	addr, err := parseAddress(o.String("p", "80"))
 	if err != nil {
@@ -32,6 +31,9 @@ func BusyBoxHTTPD(p *kernel.Process) int {
 	}
 	serve := func(p *kernel.Process) int {
 		server := &network.Server{Handler: busyBoxHandler(p, root, verbosity), Log: p.Stderr()}
+		if unknown != "" {
+			server.Handler = func(r *network.Request) network.Response { return r.NotSimulated(unknown) }
+		}
 		if err := listenHTTP(p, &network.Listener{Addr: addr}, server); err != nil {
 			return p.Errorf("bind: %v", err)
 		}
@@ -42,6 +44,21 @@ func BusyBoxHTTPD(p *kernel.Process) int {
 		return daemonize(p, serve)
 	}
 	return serve(p)
+}
+
+// unknownBusyBoxSetting returns a setting that changes httpd's responses, or "". None of them moves its port.
+func unknownBusyBoxSetting(p *kernel.Process, o *options.Options, root string) string {
+	for _, flag := range []string{"c", "r", "u"} {
+		if o.Has(flag) {
+			return "httpd -" + flag
+		}
+	}
+	for _, name := range []string{"/etc/httpd.conf", root + "/httpd.conf"} {
+		if _, err := p.FS().Stat(name); err == nil {
+			return "httpd with a configuration file"
+		}
+	}
+	return ""
 }
 
 func busyBoxHandler(p *kernel.Process, root string, verbosity int) network.Handler {
@@ -60,7 +77,7 @@ func busyBoxHandler(p *kernel.Process, root string, verbosity int) network.Handl
 
 func busyBoxDocument(p *kernel.Process, root string, r *network.Request) (d document) {
 	if strings.HasPrefix(r.URL.Path, "/cgi-bin/") {
-		return document{Response: notSimulated("CGI")}
+		return document{Response: r.NotSimulated("CGI")}
 	}
 	if !isRead(r) {
 		d.Status = http.StatusNotImplemented

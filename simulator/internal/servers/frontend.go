@@ -20,15 +20,10 @@ func HelloFrontend(p *kernel.Process) int {
 	mustListen(p, ":80", func(r *network.Request) network.Response {
 		d := document{Response: network.Response{Status: http.StatusBadGateway}}
 		d.setPage(nginxErrorPage, d.statusLine(), "nginx")
-		if _, exited := p.Result(); !exited { // the handler's own process is not on the pod's network
-			p.Kernel().Current().Join(p.Fork(func(child *kernel.Process) int {
-				if response, err := proxy(child, netip.AddrPortFrom(addrs[0], 80), r); err != nil {
-					logf(child, "[error] upstream %s: %v", addrs[0], err)
-				} else {
-					d.Response = response
-				}
-				return 0
-			}))
+		if response, err := proxy(p, netip.AddrPortFrom(addrs[0], 80), r); err != nil {
+			logf(p, "[error] upstream %s: %v", addrs[0], err)
+		} else {
+			d.Response = response
 		}
 		d.Log = commonLog(p.Now(), r, d.Response) + "\n"
 		return d.Response
@@ -37,7 +32,7 @@ func HelloFrontend(p *kernel.Process) int {
 }
 
 func proxy(p *kernel.Process, backend netip.AddrPort, r *network.Request) (network.Response, error) {
-	conn, err := network.Dial(p, backend, p.Monotonic())
+	conn, err := network.HostOf(p).Relay(r, backend)
 	if err != nil {
 		return network.Response{}, err
 	}
@@ -48,6 +43,6 @@ func proxy(p *kernel.Process, backend netip.AddrPort, r *network.Request) (netwo
 	if err != nil {
 		return network.Response{}, err
 	}
-	body, err := p.ReadAll(reply.Body)
+	body, err := p.Kernel().Current().ReadAll(reply.Body)
 	return network.Text(reply.StatusCode, string(body)), err
 }

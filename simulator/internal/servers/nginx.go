@@ -29,7 +29,7 @@ type Nginx struct {
 
 // Run is the program nginx.
 func (n *Nginx) Run(p *kernel.Process) int {
-	o := options.Parse(p, p.Args[1:], "v t T g= s= c=")
+	o := options.Parse(p, p.Args[1:], options.Settings+"v t T g= s= c=")
 	requireNoArguments(p, o.Operands)
 	if o.Has("v") {
 		fmt.Fprintf(p.Stderr(), "nginx version: %s\n", nginxVersion(p))
@@ -38,11 +38,15 @@ func (n *Nginx) Run(p *kernel.Process) int {
 	m := &nginxMaster{image: n, file: nginxconf.Absolute(o.String("c", nginxConfigFile)), globals: o.String("g", "")}
 	site, err := m.load(p)
 	switch {
+	case o.Has("t", "T") && err == nil && site.unknown != "":
+		return p.UnknownSetting("%s", site.unknown)
 	case o.Has("t", "T"):
 		return m.test(p, site, err, o.Has("T"))
 	case err != nil:
 		return p.Errorf("[emerg] %v", err)
-	case o.Has("s"):
+	}
+	site.reportUnknown(p)
+	if o.Has("s") {
 		return signalNginx(p, site, o.String("s", ""))
 	}
 	serve := func(p *kernel.Process) int { return m.serve(p, site) }
@@ -111,7 +115,7 @@ func signalNginx(p *kernel.Process, site *nginxSite, name string) int {
 	return p.Errorf("[alert] kill(%d, %d) failed (3: No such process)", pid, signal)
 }
 
-// readConfig abandons p's command if the configuration is not simulated.
+// readConfig abandons p's command if not even the configuration's ports are known.
 func (m *nginxMaster) readConfig(p *kernel.Process) (*nginxconf.Config, error) {
 	if m.image.Unofficial && (m.file != nginxConfigFile || !m.image.hasDefaultConfig(p.FS())) {
 		p.UnknownSetting("a custom configuration for this build of nginx")

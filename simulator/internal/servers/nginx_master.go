@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -30,8 +31,19 @@ type nginxMaster struct {
 // nginxSite is a configuration with the addresses that its hosts had when it was loaded.
 type nginxSite struct {
 	*nginxconf.Config
-	hosts map[string][]netip.Addr
-	turns map[*nginxconf.Directive]int // of each group's round robin, by its first server
+	hosts   map[string][]netip.Addr      // without those outside the cluster
+	turns   map[*nginxconf.Directive]int // of each group's round robin, by its first server
+	unknown string                       // the first part that is not simulated
+}
+
+func (s *nginxSite) reportUnknown(p *kernel.Process) {
+	if s.unknown != "" {
+		network.StartDespite(p, s.unknown)
+	}
+}
+
+func outsideHost(u nginxconf.Upstream) string {
+	return "the host outside the cluster that nginx names in " + u.At.Position()
 }
 
 func (s *nginxSite) pidFile() string { return nginxconf.Absolute(s.Main.Value("pid", nginxPIDFile)) }
@@ -48,6 +60,9 @@ func (m *nginxMaster) load(p *kernel.Process) (*nginxSite, error) {
 		return nil, err
 	}
 	site := &nginxSite{Config: config}
+	if config.Unsupported != nil {
+		site.unknown = config.Unsupported.What
+	}
 	if len(config.Upstreams) > 0 {
 		site.hosts = map[string][]netip.Addr{}
 		site.turns = map[*nginxconf.Directive]int{}
@@ -58,7 +73,8 @@ func (m *nginxMaster) load(p *kernel.Process) (*nginxSite, error) {
 		}
 		site.hosts[u.Host], err = network.NewResolver(p).Resolve(u.Host)
 		if errors.Is(err, network.ErrOutsideName) || errors.Is(err, network.ErrNameServer) {
-			p.UnknownSetting("the host outside the cluster that nginx names in %s", u.At.Position())
+			site.unknown = cmp.Or(site.unknown, outsideHost(u))
+			continue
 		}
 		if err != nil {
 			name := u.Host
@@ -95,6 +111,7 @@ func (m *nginxMaster) reload(p *kernel.Process) int {
 		return 0
 	}
 	if err == nil {
+		site.reportUnknown(p)
 		err = m.apply(p, site)
 	}
 	if err != nil {
@@ -122,10 +139,10 @@ func (m *nginxMaster) apply(p *kernel.Process, site *nginxSite) error {
 	}
 	if err == nil {
 		m.site = site
-		network.HostOf(p).Changed()
 	}
 	if m.site != nil {
-		m.closeUnusedListeners()
+		m.updateListeners()
+		network.HostOf(p).Changed()
 	}
 	return err
 }
@@ -156,7 +173,8 @@ func (m *nginxMaster) listen(addr netip.AddrPort) error {
 	return nil
 }
 
-func (m *nginxMaster) closeUnusedListeners() {
+// updateListeners closes those that the site does not use, and tells the others what they lack.
+func (m *nginxMaster) updateListeners() {
 	sockets := m.site.Sockets()
 	m.listeners = slices.DeleteFunc(m.listeners, func(l *network.Listener) bool {
 		unused := !slices.Contains(sockets, l.Addr)
@@ -165,6 +183,13 @@ func (m *nginxMaster) closeUnusedListeners() {
 		}
 		return unused
 	})
+	for _, l := range m.listeners {
+		l.MayPassGRPC = m.site.MayPassGRPC
+		l.Unknown = ""
+		if unsupported := m.site.UnsupportedOn(l.Addr.Port()); unsupported != nil {
+			l.Unknown = unsupported.What
+		}
+	}
 }
 
 // prepare opens the logs, and checks that nginx could create its temporary directories.
@@ -250,8 +275,9 @@ func (m *nginxMaster) openLog(p *kernel.Process, name string) error {
 // errorLogs returns the files that receive a block's messages of a level.
 func (m *nginxMaster) errorLogs(b *nginxconf.Block, level string) (files []io.Writer) {
 	for _, d := range nginxLogs(b, "error_log") {
-		if nginxconf.Logs(d, level) {
-			files = append(files, m.logs[nginxconf.LogFile(d)])
+		// A log that is not simulated, such as syslog, is not open.
+		if file := m.logs[nginxconf.LogFile(d)]; file != nil && nginxconf.Logs(d, level) {
+			files = append(files, file)
 		}
 	}
 	return files

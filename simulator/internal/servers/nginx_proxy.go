@@ -29,6 +29,11 @@ func (r *nginxRequest) proxy() network.Response {
 	if err != nil {
 		return r.giveUp("nginx's proxy_pass with an unusual URL")
 	}
+	for _, u := range r.location.Proxy.Upstreams {
+		if r.site.hosts[u.Host] == nil {
+			return r.giveUp(outsideHost(u))
+		}
+	}
 	call := network.Call{Method: r.method, URL: target, Header: r.upstreamHeaders(), Body: r.Data}
 	r.checkHeaders(call.Header)
 	if r.unknown != "" {
@@ -38,9 +43,12 @@ func (r *nginxRequest) proxy() network.Response {
 	for _, addr := range r.upstreamAddresses() {
 		r.upstream.addr = addr
 		conn, err := host.Relay(r.Request, addr)
+		unknown, isUnknown := errors.AsType[*kernel.NotSimulatedError](err)
 		switch {
 		case err == nil:
 			return r.exchange(conn, call)
+		case isUnknown:
+			return r.giveUp(unknown.What)
 		case errors.Is(err, network.ErrUnreachable) && !host.InPodRange(addr.Addr()):
 			return r.giveUp("nginx's connection to an address outside the cluster")
 		case errors.Is(err, kernel.ErrTimeout):
@@ -119,6 +127,9 @@ func (r *nginxRequest) exchange(conn *network.Conn, call network.Call) network.R
 		return r.failToRead(err)
 	}
 	r.upstream.status = reply.StatusCode
+	if conn.Unanswered() != "" { // error_page must not turn that error into a success
+		r.errorStatus = 0
+	}
 	if reply.Header.Get("X-Accel-Redirect") != "" {
 		r.giveUp("the header X-Accel-Redirect in nginx")
 	}

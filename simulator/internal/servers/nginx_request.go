@@ -48,7 +48,7 @@ type nginxRequest struct {
 	upstream                nginxExchange
 
 	expanded int    // the bytes that variables have produced
-	unknown  string // what is not simulated, if the response must be a placeholder's
+	unknown  string // what is not simulated, if the response must be the error that says so
 }
 
 func (m *nginxMaster) handle(request *network.Request) network.Response {
@@ -59,9 +59,12 @@ func (m *nginxMaster) handle(request *network.Request) network.Response {
 		r.server = r.site.DefaultServer(r.Conn.Local)
 	}
 	if r.server == nil {
-		return guessResponse(m.Process, request, "a connection to a port that nginx closed when it reloaded")
+		return request.NotSimulated("a connection to a port that nginx closed when it reloaded")
 	}
 	r.block = r.server.Block
+	if unsupported := r.block.Unsupported(); unsupported != nil {
+		return request.NotSimulated(unsupported.What)
+	}
 	var response network.Response
 	switch {
 	case r.unknown != "":
@@ -72,12 +75,14 @@ func (m *nginxMaster) handle(request *network.Request) network.Response {
 	default:
 		response = r.route()
 	}
-	r.addHeaders(&response)
+	if r.unknown == "" {
+		r.addHeaders(&response)
+	}
 	if r.unknown != "" {
 		if response.Stream != nil {
 			response.Stream.Close()
 		}
-		return guessResponse(m.Process, request, r.unknown)
+		return request.NotSimulated(r.unknown)
 	}
 	response.Delay = r.upstream.delay
 	r.logAccess(response)
@@ -153,6 +158,9 @@ func (r *nginxRequest) route() network.Response {
 	if location != nil {
 		r.location = location
 		r.block = location.Block
+	}
+	if unsupported := r.block.Unsupported(); unsupported != nil {
+		return r.giveUp(unsupported.What)
 	}
 	limit := r.block.Size("client_max_body_size", "1m")
 	tooLarge := limit > 0 && int64(len(r.Data)) > limit && !r.inErrorPage

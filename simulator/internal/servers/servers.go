@@ -25,7 +25,7 @@ const (
 	accessLogTime = "02/Jan/2006:15:04:05 -0700"
 )
 
-// listenHTTP serves requests until p exits.
+// listenHTTP serves requests until p exits. A Listener that is Unknown needs no Handler.
 func listenHTTP(p *kernel.Process, l *network.Listener, server *network.Server) error {
 	handler := server.Handler
 	server.Handler = func(r *network.Request) network.Response {
@@ -120,10 +120,6 @@ func logf(p *kernel.Process, format string, args ...any) {
 
 func textf(format string, args ...any) network.Response {
 	return network.Text(http.StatusOK, fmt.Sprintf(format, args...))
-}
-
-func notSimulated(what string) network.Response {
-	return network.Text(http.StatusNotImplemented, "kuberow: "+what+" is not simulated\n")
 }
 
 func requireNoArguments(p *kernel.Process, args []string) {

@@ -69,7 +69,7 @@ func HelloApp(version int) kernel.Program {
 // HTTPEcho is HashiCorp's http-echo, which responds with the text in its arguments.
 func HTTPEcho(p *kernel.Process) int {
 	const usageStatus = 127
-	o := options.Parse(p, p.Args[1:], "text= listen= status-code=")
+	o := options.Parse(p, p.Args[1:], options.Settings+"text= listen= status-code=")
 	text := o.String("text", p.Getenv("ECHO_TEXT"))
 	address := o.String("listen", ":5678")
 	status := o.Int("status-code", http.StatusOK)
@@ -81,7 +81,7 @@ func HTTPEcho(p *kernel.Process) int {
 		fmt.Fprintln(p.Stderr(), "Too many arguments!")
 		return usageStatus
 	case !isFinalStatus(status):
-		return p.NotSimulated("http-echo -status-code=%d", status)
+		return p.UnknownSetting("http-echo -status-code=%d", status)
 	}
 	mustListen(p, address, func(r *network.Request) network.Response {
 		if r.URL.Path == "/health" {
@@ -137,7 +137,7 @@ func HPAExample(p *kernel.Process) int {
 
 // GoProxy is the open port in the tutorial on TCP probes.
 func GoProxy(p *kernel.Process) int {
-	mustListen(p, ":8080", func(*network.Request) network.Response { return notSimulated("goproxy's HTTP proxy") })
+	mustListen(p, ":8080", func(r *network.Request) network.Response { return r.NotSimulated("goproxy's HTTP proxy") })
 	return runUntilSignal(p, goSignalStatus)
 }
 

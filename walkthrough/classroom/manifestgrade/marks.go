@@ -164,6 +164,8 @@ func guessedResult(g imagemodel.Guess) string {
 	switch {
 	case g.Probe:
 		return ""
+	case g.What != "" && (g.Kind == imagemodel.GuessedResponse || g.Kind == imagemodel.GuessedClosedPort):
+		return fmt.Sprintf("%s is not simulated; decide how %s responds", g.What, containerOf(g))
 	case g.Kind == imagemodel.GuessedResponse:
 		return fmt.Sprintf("the response for %s came from a placeholder for %s; decide what the real server sends",
 			g.Path, containerOf(g))
@@ -206,7 +208,7 @@ func (r *review) didNotRun(container imagemodel.Guess) bool {
 func (r *review) markLogReaders(log imagemodel.Guess, step int) {
 	const decide = "; decide what its log would say"
 	if g, met := r.guessOf(log, imagemodel.GuessedPeer); met {
-		r.markReaders(fmt.Sprintf("%s needs %s, which is a placeholder", containerOf(g), g.What)+decide, always, step)
+		r.markReaders(fmt.Sprintf("%s needs %s, which is not simulated", containerOf(g), g.What)+decide, always, step)
 	}
 	if r.didNotRun(log) {
 		r.markReaders("the program of "+containerOf(log)+" did not run"+decide, isFailed, step)
@@ -232,7 +234,7 @@ func (r *review) markStuckContainers(stuck, broken []imagemodel.Guess) {
 		}
 		question := fmt.Sprintf("; decide whether container %s of Pod %s/%s works", c.Container, c.Namespace, c.Pod)
 		if g, met := r.guessOf(c, imagemodel.GuessedPeer); met {
-			r.mark(g.What+" is a placeholder"+question, r.mayRestOnPrograms)
+			r.mark(g.What+" is not simulated"+question, r.mayRestOnPrograms)
 		}
 		for _, g := range r.guesses.where(imagemodel.GuessedFiles) {
 			if g.Namespace == c.Namespace && (g.Pod == c.Pod || g.Shared) {

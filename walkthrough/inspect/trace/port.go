@@ -60,7 +60,7 @@ func (t *tracer) checkPodPort(pod *corev1.Pod, port string, number uint16) {
 		t.result.Fault = LoopbackFault
 		t.blame("the server listens only on 127.0.0.1, which other pods cannot reach; it must listen on 0.0.0.0")
 	case t.hasUnexpectedPort(pod):
-		t.add(stepPort, Unknown, objects, "%s has opened a port that its spec does not suggest, so it may listen on %s",
+		t.add(stepPort, Unknown, objects, "%s may have other ports than its spec suggests, so it may listen on %s",
 			name, port)
 	case slices.Contains(defaults, port):
 		t.add(stepPort, Passed, objects, "the image of %s listens on %s", name, port)
