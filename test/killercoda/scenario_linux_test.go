@@ -162,6 +162,22 @@ func TestCheckIsBrokenWhileAContainerWaits(t *testing.T) {
 	shell.leave()
 }
 
+// The check passes on any error, and so on the simulator's.
+func TestCheckThatMeetsAnUnknownDirectiveIsBroken(t *testing.T) {
+	t.Parallel()
+	u := newUser(t)
+	u.writeScenario("demo", step{
+		foreground: `kubectl run web --image=nginx --port=80 --expose -- sh -c \
+			'echo "server { expires 1h; }" >/etc/nginx/conf.d/default.conf; exec nginx -g "daemon off;"'
+			kubectl wait pod/web --for=condition=Ready --timeout=1m`,
+		verify: "! curl -fs $(kubectl get pod web -o jsonpath={.status.podIP}) 2>/dev/null",
+	})
+	shell := u.open("./demo")
+	shell.prompt()
+	shell.enter("kuberow lesson check", "The check is broken", "expires")
+	shell.leave()
+}
+
 // BenchmarkPrompt compares the time to the first prompt of a scenario without setup and of an administration lesson.
 func BenchmarkPrompt(b *testing.B) {
 	var scenario, lesson time.Duration

@@ -64,6 +64,7 @@ func (p *Process) Assume(what string) {
 // Unanswered reports that a server that the process has called is not simulated. The Command continues, and the message
 // bypasses redirections, because a client may show only a status. It never blocks, so p need not be the running process.
 func (p *Process) Unanswered(what string) {
+	p.Missing(what)
 	p.session.report(what + " is not simulated")
 	if report := p.session.onUnanswered; report != nil {
 		report(what)

@@ -59,9 +59,6 @@ func failWith(err error) attempt { return func() (*Conn, error) { return nil, er
 // route picks the destination. As with connection tracking, retransmissions go to the same endpoint of a Service.
 func (h *Host) route(to netip.AddrPort) attempt {
 	n := h.network
-	if h.OnDial != nil {
-		h.OnDial()
-	}
 	if to.Addr().IsUnspecified() {
 		to = netip.AddrPortFrom(loopback, to.Port())
 	}

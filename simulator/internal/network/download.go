@@ -23,6 +23,7 @@ func assumesDownload(p *kernel.Process, name string, err error) bool {
 	if !assume(name) {
 		return false
 	}
+	p.Assume("the download from " + name)
 	server := &Server{Handler: func(*Request) Response {
 		return Text(http.StatusOK, "kuberow: this is a simulated response; nothing was downloaded\n")
 	}}

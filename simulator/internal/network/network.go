@@ -87,8 +87,6 @@ type Host struct {
 	Pod
 	// OnChange is called when a probe may have a new result for a reason other than a changed file. It must not block.
 	OnChange func()
-	// OnDial is called when a program opens a connection. It may be nil, and must not block.
-	OnDial func()
 	// OnAPIRequest is called before the API serves a request from this host. It may be nil, and must not block.
 	OnAPIRequest func(*http.Request)
 	// OnUnknownSetting is called by StartDespite, and reports whether the server must stop. It may be nil, and must not

@@ -107,7 +107,7 @@ func TestMarksOnlyForWhatADoubtCanChange(t *testing.T) {
 			"--?-?", "the files of ada/build",
 		},
 		"program that did not run, and no selector": {
-			tree{"app.yaml": shopWithout(t, "Service", "      containers:", builder) + noSelector}, "+-+", "ada/build",
+			tree{"app.yaml": shopWithout(t, "Service", "      containers:", builder) + noSelector}, "+?-+?", "ada/build",
 		},
 	})
 }

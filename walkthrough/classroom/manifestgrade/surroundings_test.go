@@ -34,11 +34,11 @@ func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
 	sealed := shopAnswer(t, "volumes:", "volumes:\n        - {name: key, secret: {secretName: key}}",
 		"volumeMounts:", "volumeMounts:\n            - {name: key, mountPath: /key}") +
 		"{apiVersion: bitnami.com/v1alpha1, kind: SealedSecret, metadata: {name: key, namespace: shop}}"
-	const marked = "-?-?-?"
+	const marked = "+?+?+?"
 	cases := map[string]struct{ text, outcome, feedback string }{
-		"wget":     {initially("busybox", "wget example.org"), "+++", "download from example.org"},
-		"curl":     {initially("nginx", "curl -f https://example.org"), "+++", "download from example.org"},
-		"content":  {initially("busybox", "wget -O- example.org | grep Example"), marked, "files of busybox"},
+		"wget":     {initially("busybox", "wget example.org"), marked, "download from example.org"},
+		"curl":     {initially("nginx", "curl -f https://example.org"), marked, "download from example.org"},
+		"content":  {initially("busybox", "wget -O- example.org | grep Example"), marked, "download from example.org"},
 		"internal": {initially("busybox", "wget db.shop"), "---", "bad address"},
 		"outside":  {initially("busybox", "wget host.minikube.internal"), "---", "bad address"},
 		"label":    {with("nodeSelector: {disk: mine}"), "---", "disk"},
