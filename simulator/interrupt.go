@@ -8,6 +8,7 @@ import (
 
 	"kuberow/controllers/kubelet"
 	"kuberow/internal/model/addons"
+	"kuberow/simulator/internal/kernel"
 	"kuberow/simulator/internal/vfs"
 )
 
@@ -37,8 +38,7 @@ func runsScript(config kubelet.ContainerConfig) bool {
 	if len(words) == 0 {
 		return false
 	}
-	shells := []string{"sh", "ash", "dash", "bash"}
-	namesShell := func(word string) bool { return slices.Contains(shells, path.Base(word)) }
+	namesShell := func(word string) bool { return slices.Contains(kernel.Shells, path.Base(word)) }
 	program := words[0]
 	if strings.Contains(program, "/") && !path.IsAbs(program) {
 		program = path.Join("/", config.Container.WorkingDir, program)

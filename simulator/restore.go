@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -167,6 +168,7 @@ func (r *Runtime) startResumed(containers []resumed) {
 	for _, c := range containers[:n] {
 		if c.running() && c.processes == nil {
 			_ = c.run(*c.config) // the container's status shows the error
+			c.reportRepeatedScript(*c.config)
 		}
 	}
 	if n < len(containers) {
@@ -184,18 +186,31 @@ func (c *container) resume(config kubelet.ContainerConfig, now time.Time) (at ti
 	own := slices.Concat(config.Command, config.Args)
 	switch {
 	case c.NotSimulated != "":
-	case !config.Original && mayHaveChanged(config.Container):
+	case hasNewValues(config):
 		at = now
-		c.restartEvent("so the command of container " + c.Name + " starts again, with its variables' current values")
+		c.rerunEvent("command", "starts again, with its variables' current values")
 	case isTrivial(config):
 		at = earliest(c.effectiveStart(), at)
-	case len(own) > 0 && isShell(own[0]):
+	case runsScript(config) || len(own) > 0 && isShell(own[0]):
 		at = now
-		c.restartEvent("so the script of container " + c.Name + " starts again from the beginning")
 	}
 	c.reportLostState(config)
 	c.pod.runtime.kernel.Rewind(at)
 	return at
+}
+
+// reportRepeatedScript emits an event once the resumed command starts a shell. Its command line does not always show
+// that, as in "timeout 60 /scripts/run". A trivial script is replayed, and so repeats no effect.
+func (c *container) reportRepeatedScript(config kubelet.ContainerConfig) {
+	hasOwnCommand := len(config.Command)+len(config.Args) > 0
+	if c.processes != nil && hasOwnCommand && !c.trivial && !hasNewValues(config) {
+		c.processes.OnShell = sync.OnceFunc(func() { c.rerunEvent("script", "starts again from the beginning") })
+	}
+}
+
+// hasNewValues reports whether a resumed command may see other values than its first run.
+func hasNewValues(config kubelet.ContainerConfig) bool {
+	return !config.Original && mayHaveChanged(config.Container)
 }
 
 // reportLostState emits an event for what a real container would have kept.
@@ -253,4 +268,10 @@ func (c *container) restartEvent(consequence string) {
 	if !c.pod.runtime.config.KeepReady {
 		c.event(corev1.EventTypeNormal, "SimulationRestarted", "The simulator restarted, "+consequence)
 	}
+}
+
+// rerunEvent is emitted even with KeepReady, because no restart count shows that a command repeats its effects.
+func (c *container) rerunEvent(what, how string) {
+	c.event(corev1.EventTypeNormal, "SimulationRestarted",
+		"The simulator restarted, so the "+what+" of container "+c.Name+" "+how)
 }

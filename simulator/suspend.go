@@ -46,7 +46,7 @@ func (r *Runtime) ResumeSuspended(id string, config kubelet.ContainerConfig) {
 		c.suspended = false
 		c.usage = usageHistory{}
 		c.adoptSpec(config)
-		c.restartEvent("so the command of container " + c.Name + " starts again, now that its inputs can be read")
+		c.rerunEvent("command", "starts again, now that its inputs can be read")
 		r.reports.resuming = true
 		_ = c.run(config) // the container's status shows the error
 		r.restoreScratch()

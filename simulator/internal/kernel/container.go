@@ -53,6 +53,8 @@ type Container struct {
 	// UsedNetwork is set once a process has used Network.
 	UsedNetwork bool
 	Started     time.Time
+	// OnShell, if set, is called whenever the main command or one of its descendants starts a shell. It must not block.
+	OnShell func()
 
 	kernel    *Kernel
 	pids      *pidSpace

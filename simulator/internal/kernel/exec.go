@@ -74,12 +74,29 @@ func (p *Process) Lookup(name string) (Program, error) {
 	}
 	line, _, _ := bytes.Cut(head, []byte("\n"))
 	if bytes.HasPrefix(line, []byte(elfMagic)) {
-		if program := p.Container.Programs[string(bytes.TrimPrefix(line, []byte(binaryPrefix)))]; program != nil {
-			return program, nil
+		programName := string(bytes.TrimPrefix(line, []byte(binaryPrefix)))
+		if program := p.Container.Programs[programName]; program != nil {
+			return announceShell(programName, program), nil
 		}
 		return unsupported(path.Base(name)), nil
 	}
 	return p.script(file, string(line))
+}
+
+// Shells are the names of the shell.
+var Shells = []string{"sh", "ash", "dash", "bash"}
+
+// announceShell makes a shell call [Container.OnShell] when it starts. It returns other programs unchanged.
+func announceShell(name string, program Program) Program {
+	if !slices.Contains(Shells, name) {
+		return program
+	}
+	return func(p *Process) int {
+		if c := p.Container; c.OnShell != nil && p.SameCommand(c.main) {
+			c.OnShell()
+		}
+		return program(p)
+	}
 }
 
 // lacksShell reports whether a command names a shell, in an image that is known to have none.
