@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -103,6 +104,7 @@ func clusterUp() *cobra.Command {
 				}
 			}
 			var all sync.WaitGroup
+			failures := make([]error, count)
 			for i, member := range members {
 				all.Go(func() {
 					err := runMember(c.Context(), member, flags[i], os.Stderr)
@@ -110,6 +112,8 @@ func clusterUp() *cobra.Command {
 						fmt.Fprintf(os.Stderr,
 							"kuberow: member %s exited (%v); restart it with kuberow cluster start %s\n",
 							filepath.Base(member), err, screen.QuotePath(member))
+					} else {
+						failures[i] = stopFailure(member, err)
 					}
 				})
 			}
@@ -117,7 +121,7 @@ func clusterUp() *cobra.Command {
 			if c.Context().Err() == nil {
 				return errors.New("all members have exited")
 			}
-			return nil
+			return errors.Join(failures...)
 		},
 	}
 	c.Flags().StringVar(&dir, "data-dir", "members", "Parent of the members' data directories")
@@ -154,7 +158,7 @@ func clusterStart() *cobra.Command {
 			}
 			err := runMember(c.Context(), args[0], append(flags, more...), os.Stderr)
 			if c.Context().Err() != nil {
-				return nil
+				return stopFailure(args[0], err)
 			}
 			return err
 		},
@@ -213,6 +217,15 @@ func checkMembers(ctx context.Context, dir string, flags [][]string) error {
 		if err := cmp.Or(err, checkPIDFile(o.config.DataDir)); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// stopFailure returns an error if an interrupted member has reported one. On Windows, members are killed instead, which
+// has the same exit status.
+func stopFailure(dir string, err error) error {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 && runtime.GOOS != "windows" {
+		return fmt.Errorf("member %s did not stop cleanly; see its error above", filepath.Base(dir))
 	}
 	return nil
 }

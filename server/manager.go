@@ -33,18 +33,20 @@ type controllerManager struct {
 	listeners *listeners
 	turns     *turns // set in deterministic mode
 
-	work sync.WaitGroup // of the current term
+	work    sync.WaitGroup // of the current term
+	stopErr error          // from a term that the member's own stop has ended
 }
 
 // start is for a member that always leads.
 func (c *controllerManager) start(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	c.onStop(func() error { c.endTerm(cancel); return nil })
+	c.onStop(func() error { return c.endTerm(cancel) })
 	return c.beginTerm(ctx)
 }
 
 // followLeadership runs the controllers during each term in which this member leads.
 func (c *controllerManager) followLeadership() {
+	c.onStop(func() error { return c.stopErr })
 	c.poll(leaderInterval, func(ctx context.Context) {
 		if c.api.member.removed() {
 			c.fail("shutting down", errRemoved)
@@ -57,10 +59,17 @@ func (c *controllerManager) followLeadership() {
 }
 
 // lead returns when the term is over.
-func (c *controllerManager) lead(ctx context.Context, term uint64) error {
-	ctx, cancel := context.WithCancel(withTerm(ctx, term))
+func (c *controllerManager) lead(running context.Context, term uint64) error {
+	ctx, cancel := context.WithCancel(withTerm(running, term))
 	defer c.leader.Runner.Store(nil)
-	defer c.endTerm(cancel)
+	defer func() {
+		err := c.endTerm(cancel)
+		if running.Err() != nil {
+			c.stopErr = err
+		} else if err != nil {
+			c.log.Warn("no longer the leader", "error", err)
+		}
+	}()
 	if err := errors.Join(c.api.ensureObjects(ctx), c.beginTerm(ctx)); err != nil {
 		return err
 	}
@@ -105,10 +114,10 @@ func (c *controllerManager) beginTerm(ctx context.Context) error {
 }
 
 // endTerm stops what beginTerm started. Containers keep running, and the next leader adopts them.
-func (c *controllerManager) endTerm(cancel context.CancelFunc) {
+func (c *controllerManager) endTerm(cancel context.CancelFunc) error {
 	cancel()
 	c.work.Wait()
-	c.leader.StopPods(c.log)
+	return c.leader.StopPods(c.config, c.log)
 }
 
 func (c *controllerManager) newTerm() *nodes.Term {

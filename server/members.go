@@ -82,9 +82,25 @@ func (m *member) startRaft(ctx context.Context, log *slog.Logger) (err error) {
 		m.proposer = termed{m.node}
 		m.peers.Serve(m.node)
 		m.onStop(m.transferLeadership)
+		if m.config.Runtime == settings.Simulated {
+			m.onStop(m.awaitLeadersStop)
+		}
 		m.spawn(m.tellAddress)
 	default:
 		m.proposer = m.node
+	}
+	return nil
+}
+
+// awaitLeadersStop keeps a follower in the quorum for up to a second. If all members are stopping, the leader needs it
+// to save the volumes of simulated pods, and hands over the leadership once it has.
+func (m *member) awaitLeadersStop() error {
+	leader := m.node.Status().Leader
+	if leader == 0 || leader == m.id || m.removed() {
+		return nil
+	}
+	for i := 0; i < 100 && m.node.Status().Leader == leader; i++ {
+		time.Sleep(10 * time.Millisecond)
 	}
 	return nil
 }

@@ -147,11 +147,8 @@ func (e *nodeEtcd) storeFiles(p *kernel.Process) error {
 // saveNode runs outside the kernel. It ignores the failures of other volumes, which must not keep the API down.
 func (e *nodeEtcd) saveNode() (err error) {
 	e.kernel.Do(func() { e.unsaved = false })
-	e.saveOrWarn(e.ctx)
-	e.kernel.Do(func() {
-		err = e.storage.failures[nodePrefix+e.config.Nodes.ControlPlane()]
-		e.unsaved = e.unsaved || err != nil
-	})
+	err = e.saveOrWarn(e.ctx, false)[nodePrefix+e.config.Nodes.ControlPlane()]
+	e.kernel.Do(func() { e.unsaved = e.unsaved || err != nil })
 	return err
 }
 

@@ -1,6 +1,10 @@
 package simulator
 
-import "strings"
+import (
+	"strings"
+
+	"kuberow/simulator/podstore"
+)
 
 // memoryPrefix starts the keys in the ScratchFile that hold a server's memory, as in memory/NAME/CONTAINER-ID.
 const memoryPrefix = "memory/"
@@ -41,23 +45,30 @@ func (k *memoryKeeper) Keep(name string, snapshot func() []byte) []byte {
 
 func (k *memoryKeeper) Changed() {
 	if r := k.container.pod.runtime; r.config.ScratchFile != "" {
-		r.scratchChanged()
+		for key := range k.snapshots {
+			r.scratchChanged(key)
+		}
 	}
 }
 
 func (k *memoryKeeper) Forget(name string) {
-	delete(k.snapshots, k.key(name))
 	k.Changed()
+	delete(k.snapshots, k.key(name))
 }
 
-// collectMemory adds the memory of the pod's servers to the content of the ScratchFile.
-func (p *pod) collectMemory(all map[string]scratchChanges) {
+// Pauses is true in an exercise that stores the memory. Leaving it must change no result, so a crash after the resume
+// must still lose what the server had not saved.
+func (k *memoryKeeper) Pauses() bool {
+	p := k.container.pod
+	config := &p.runtime.config
+	return config.RepeatScripts && config.ScratchFile != "" && !p.confidential()
+}
+
+// collectMemory adds the memory of the pod's servers to what belongs in the ScratchFile.
+func (p *pod) collectMemory(wanted map[string]func() podstore.Changes) {
 	for c := range p.running {
-		if len(c.keeper.snapshots) == 0 || p.confidential() {
-			continue
-		}
 		for key, snapshot := range c.keeper.snapshots {
-			all[key] = scratchChanges{Memory: snapshot()}
+			wanted[key] = func() podstore.Changes { return podstore.Changes{Memory: snapshot()} }
 		}
 	}
 }

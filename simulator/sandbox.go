@@ -156,7 +156,7 @@ func (p *pod) stop() {
 	}
 	p.releaseVolumes()
 	if p.scratch != nil { // its files must not stay on disk
-		r.scratchChanged()
+		r.saveScratchLater()
 	}
 	p.scratch = nil
 	p.ready = false

@@ -1,17 +1,15 @@
 package simulator
 
 import (
-	"encoding/json"
-	"errors"
-	"io/fs"
-	"os"
+	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"kuberow/internal/base/atomicfile"
 	"kuberow/simulator/internal/vfs"
 	"kuberow/simulator/podstore"
 )
@@ -23,18 +21,12 @@ import (
 // scratchDelay is long, because many pods append to a file all the time. An exec and Close save at once.
 const scratchDelay = 30 * time.Second
 
-// scratchChanges is the stored form of a volume: how it differs from its image.
-type scratchChanges struct {
-	Files   []podstore.File `json:"files"`
-	Removed []string        `json:"removed"`
-	Memory  []byte          `json:"memory,omitempty"` // instead of the others; see memoryKeeper
-}
-
 // scratchVolume is a writable layer or an emptyDir.
 type scratchVolume struct {
 	*vfs.Volume
 	image   *vfs.Volume
-	changed bool
+	changed bool // since it was created from its image
+	warned  bool // that it is too large to save
 }
 
 // trackScratch registers a volume under a container's ID or an emptyDir's handle.
@@ -50,17 +42,25 @@ func (p *pod) trackScratch(key string, volume, image *vfs.Volume) {
 	p.scratch[key] = v
 	volume.OnChange = func() {
 		v.changed = true
-		r.scratchChanged()
+		r.scratchChanged(key)
+		r.warnIfTooLarge(key, v)
 	}
-	if strings.HasPrefix(key, emptyDirPrefix) {
-		r.scratchChanged()
+	if _, stored := r.storage.scratch[key]; !stored && strings.HasPrefix(key, emptyDirPrefix) {
+		r.scratchChanged(key)
 	}
 	if !r.reports.resuming || !r.config.RepeatScripts { // a server such as Redis reads its files when it starts
 		r.restoreVolume(key, v)
 	}
 }
 
-func (r *Runtime) scratchChanged() {
+// scratchChanged schedules the save of one key of the ScratchFile.
+func (r *Runtime) scratchChanged(key string) {
+	r.storage.scratchCurrent[key] = false
+	r.noteWriter(key)
+	r.saveScratchLater()
+}
+
+func (r *Runtime) saveScratchLater() {
 	r.saveScratchAfter(max(scratchDelay, r.reports.jumpEnd.Sub(r.kernel.Now())))
 }
 
@@ -78,49 +78,103 @@ func (p *pod) hasScratchEmptyDir() bool {
 	return false
 }
 
-// saveScratch is a part of save. The file holds all pods, so it is not written each time that one of them exits.
-func (r *Runtime) saveScratch(onlyIfDue bool) error {
-	var all map[string]scratchChanges
+// saveScratch is a part of save. It adds the keys that it could not save to failures.
+func (r *Runtime) saveScratch(onlyIfDue bool, failures map[string]error) error {
+	s := &r.storage
+	var changed map[string]podstore.Changes
+	var removed []string
 	r.kernel.Do(func() {
-		switch due := r.storage.scratchDue; {
+		switch due := s.scratchDue; {
 		case due.IsZero():
 		case onlyIfDue && due.After(r.kernel.Now()):
 			r.saveAfter(due.Sub(r.kernel.Now()))
 		default:
-			all = r.collectScratch()
-			r.storage.scratchDue = time.Time{}
+			changed, removed = r.takeScratch()
+			s.scratchDue = time.Time{}
 		}
 	})
-	if all == nil {
+	if len(changed)+len(removed) == 0 {
 		return nil
 	}
-	text, _ := json.Marshal(all) // every field can be encoded
-	err := atomicfile.Write(r.config.ScratchFile, text, atomicfile.Options{})
-	if err != nil {
-		r.kernel.Do(func() { r.saveScratchAfter(saveRetry) })
+	err := s.scratchFile.Save(changed, removed)
+	if err == nil {
+		return nil
 	}
+	err = fmt.Errorf("changes to emptyDirs and containers' own files %s: %w", notSaved, err)
+	r.kernel.Do(func() {
+		for key := range changed {
+			s.scratchCurrent[key] = false
+			failures[key] = err
+		}
+		for _, key := range removed {
+			s.scratchCurrent[key] = false
+		}
+		r.saveScratchAfter(saveRetry)
+	})
 	return err
 }
 
-func (r *Runtime) collectScratch() map[string]scratchChanges {
-	all := map[string]scratchChanges{}
+// takeScratch returns what the ScratchFile lacks and what it must lose, and counts both as saved.
+func (r *Runtime) takeScratch() (changed map[string]podstore.Changes, removed []string) {
+	wanted := r.wantedScratch()
+	current := r.storage.scratchCurrent
+	for key := range current {
+		if wanted[key] == nil {
+			removed = append(removed, key)
+			delete(current, key)
+		}
+	}
+	changed = map[string]podstore.Changes{}
+	for key, changes := range wanted {
+		if !current[key] {
+			changed[key] = changes()
+			current[key] = true
+		}
+	}
+	return changed, removed
+}
+
+// wantedScratch returns the keys that belong in the ScratchFile, each with a function that returns its content.
+func (r *Runtime) wantedScratch() map[string]func() podstore.Changes {
+	wanted := map[string]func() podstore.Changes{}
 	for key, stored := range r.storage.scratch {
 		if r.awaitsMount(scratchOwner(key)) {
-			all[key] = stored
+			wanted[key] = func() podstore.Changes { return stored }
 		}
 	}
 	for _, p := range r.pods {
-		p.collectMemory(all)
+		if p.confidential() {
+			continue
+		}
+		p.collectMemory(wanted)
 		for key, v := range p.scratch {
 			// An unchanged emptyDir is stored too, which tells the next start that none of its files were lost.
-			wanted := v.changed || strings.HasPrefix(key, emptyDirPrefix)
-			fits := r.config.MaxScratchBytes == 0 || v.Size() <= r.config.MaxScratchBytes
-			if wanted && fits && !p.confidential() {
-				all[key] = v.changes()
+			hasContent := v.changed || strings.HasPrefix(key, emptyDirPrefix)
+			if hasContent && !r.isTooLarge(v) {
+				wanted[key] = v.changes
 			}
 		}
 	}
-	return all
+	return wanted
+}
+
+func (r *Runtime) isTooLarge(v *scratchVolume) bool {
+	return r.config.MaxScratchBytes > 0 && v.Size() > r.config.MaxScratchBytes
+}
+
+// warnIfTooLarge emits one event for a volume that has outgrown [Config.MaxScratchBytes].
+func (r *Runtime) warnIfTooLarge(key string, v *scratchVolume) {
+	c := r.storage.writers[key]
+	if v.warned || c == nil || !r.isTooLarge(v) {
+		return
+	}
+	v.warned = true
+	what := "The files of container " + c.Name
+	if strings.HasPrefix(key, emptyDirPrefix) {
+		what = "The files in emptyDir " + path.Base(key)
+	}
+	c.event(corev1.EventTypeWarning, "VolumeNotSaved", fmt.Sprintf(
+		"%s are lost if you leave the exercise while they exceed %d MiB", what, r.config.MaxScratchBytes>>20))
 }
 
 // awaitsMount reports whether a stored volume can still be mounted, as when a container restarts after its back-off.
@@ -135,19 +189,20 @@ func (r *Runtime) awaitsMount(key string) bool {
 }
 
 // loadScratch only warns about a damaged file, because pods can run without it.
-func (r *Runtime) loadScratch() (all map[string]scratchChanges) {
+func (r *Runtime) loadScratch() {
 	if r.config.ScratchFile == "" {
-		return nil
+		return
 	}
-	text, err := os.ReadFile(r.config.ScratchFile)
-	if err == nil {
-		err = json.Unmarshal(text, &all)
+	s := &r.storage
+	s.scratchFile.Path = r.config.ScratchFile
+	var err error
+	if s.scratch, err = s.scratchFile.Load(); err != nil {
+		r.config.Logger.Warn("failed to restore the files of simulated containers; delete the file if it is damaged",
+			"error", err)
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		r.config.Logger.Warn("failed to restore the files of simulated containers", "error", err)
-		return nil
+	for key := range s.scratch {
+		s.scratchCurrent[key] = true
 	}
-	return all
 }
 
 // restoreScratch runs after repeated scripts have reached their first wait. Any earlier, a script would create its
@@ -167,13 +222,13 @@ func (r *Runtime) restoreVolume(key string, v *scratchVolume) {
 	}
 }
 
-func (v *scratchVolume) changes() scratchChanges {
+func (v *scratchVolume) changes() podstore.Changes {
 	written, removed := v.Changes(v.image)
-	return scratchChanges{Files: toFiles(written), Removed: removed}
+	return podstore.Changes{Files: toFiles(written), Removed: removed}
 }
 
 // restore changes files in place, because programs have them open.
-func (v *scratchVolume) restore(c scratchChanges, now func() time.Time) {
+func (v *scratchVolume) restore(c podstore.Changes, now func() time.Time) {
 	wanted := map[string]string{} // the type of each file
 	for _, f := range c.Files {
 		wanted[f.Path] = f.Type

@@ -48,7 +48,7 @@ type session struct {
 	input       *input   // may be nil
 	closesInput bool     // when the client's input ends
 	detach      func()   // called instead
-	written     []string // handles of the stored volumes that the command has changed
+	written     []string // the handles and scratch keys of what the command has changed
 
 	waits    int
 	nextWait time.Time // in real time
@@ -95,11 +95,14 @@ func (s *session) close(cleanup func()) (err error) {
 		}
 		cleanup()
 	})
-	s.turn(func(func(time.Duration)) { r.saveOrWarn(r.ctx) })
+	var failures map[string]error
+	s.turn(func(func(time.Duration)) { failures = r.saveOrWarn(r.ctx, false) })
 	r.kernel.Inspect(func() {
 		r.storage.sessions = slices.DeleteFunc(r.storage.sessions, func(other *session) bool { return other == s })
-		for _, handle := range s.written {
-			err = errors.Join(err, r.storage.failures[handle])
+		for _, key := range s.written {
+			if failure := failures[key]; !errors.Is(err, failure) { // scratch keys share one error
+				err = errors.Join(err, failure)
+			}
 		}
 	})
 	return err

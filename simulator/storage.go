@@ -30,14 +30,15 @@ const (
 	saveTimeout        = 10 * time.Second
 )
 
+const notSaved = "could not be saved, and are lost if the server stops"
+
 // storage is what outlives the Runtime.
 type storage struct {
 	saving sync.Mutex // orders the saves; taken outside the kernel
 
 	quota    vfs.Quota
-	volumes  map[string]*vfs.Volume    // by handle
-	withLogs map[string]bool           // UIDs of pods
-	scratch  map[string]scratchChanges // as stored, until they are mounted
+	volumes  map[string]*vfs.Volume // by handle
+	withLogs map[string]bool        // UIDs of pods
 	pauses   podstore.Pauses
 
 	due         time.Time // zero if the following are empty
@@ -45,11 +46,14 @@ type storage struct {
 	exited      []*container
 	deletedLogs []string
 	pausesDirty bool
-	scratchDue  time.Time // zero if the ScratchFile is current
+
+	scratchFile    podstore.Scratch            // used outside the kernel, under saving
+	scratch        map[string]podstore.Changes // as stored, until they are mounted
+	scratchCurrent map[string]bool             // for each key that the file may have: whether its row is up to date
+	scratchDue     time.Time                   // zero if the file is up to date
 
 	sessions []*session            // the open ones
-	writers  map[string]*container // by handle: the last container to write, until it is saved or has an event
-	failures map[string]error      // by handle: why the last save failed
+	writers  map[string]*container // by handle or scratch key: the last to write, until it is saved or has an event
 }
 
 // saveBatch is a copy of the unsaved changes.
@@ -59,7 +63,7 @@ type saveBatch struct {
 	logs        []podstore.Log
 	deletedLogs []string
 	pauses      podstore.Pauses
-	failures    map[string]error // by handle
+	failures    map[string]error // by handle or scratch key
 }
 
 func (r *Runtime) load(ctx context.Context) error {
@@ -70,10 +74,11 @@ func (r *Runtime) load(ctx context.Context) error {
 	s.withLogs = map[string]bool{}
 	s.dirty = map[string]bool{}
 	s.writers = map[string]*container{}
+	s.scratchCurrent = map[string]bool{}
 	if store == nil {
 		return nil
 	}
-	s.scratch = r.loadScratch()
+	r.loadScratch()
 	if err := r.loadPauses(ctx); err != nil {
 		return err
 	}
@@ -104,16 +109,23 @@ func (r *Runtime) saveAfter(d time.Duration) {
 
 func (r *Runtime) volumeChanged(handle string, size int64) {
 	r.storage.dirty[handle] = true
-	if writer := r.kernel.Current(); writer != nil {
-		r.storage.writers[handle] = r.containers[writer.Container.ID]
-		for _, s := range r.storage.sessions {
-			if writer.SameCommand(s.process) && !slices.Contains(s.written, handle) {
-				s.written = append(s.written, handle)
-			}
-		}
-	}
+	r.noteWriter(handle)
 	jump := min(r.reports.jumpEnd.Sub(r.kernel.Now()), jumpSaveDelay)
 	r.saveAfter(max(jump, saveDelay+time.Duration(size/saveBytesPerSecond)*time.Second))
+}
+
+// noteWriter records who must learn of a failure to save a handle or scratch key.
+func (r *Runtime) noteWriter(key string) {
+	writer := r.kernel.Current()
+	if writer == nil {
+		return
+	}
+	r.storage.writers[key] = r.containers[writer.Container.ID]
+	for _, s := range r.storage.sessions {
+		if writer.SameCommand(s.process) && !slices.Contains(s.written, key) {
+			s.written = append(s.written, key)
+		}
+	}
 }
 
 // storeResults schedules the save of what an exited container leaves behind.
@@ -170,22 +182,26 @@ func (r *Runtime) saveIfDue(ctx context.Context) {
 	var due bool
 	r.kernel.Do(func() { due = !r.storage.due.IsZero() && !r.storage.due.After(r.kernel.Now()) })
 	if due {
-		r.warnIfUnsaved(ctx, r.saveChanges(ctx, true))
+		r.saveOrWarn(ctx, true)
 	}
 }
 
-func (r *Runtime) saveOrWarn(ctx context.Context) { r.warnIfUnsaved(ctx, r.save(ctx)) }
-
-func (r *Runtime) warnIfUnsaved(ctx context.Context, err error) {
+// saveOrWarn returns the error of each handle and scratch key that it could not save.
+func (r *Runtime) saveOrWarn(ctx context.Context, scratchOnlyIfDue bool) map[string]error {
+	failures, err := r.saveChanges(ctx, scratchOnlyIfDue)
 	if err != nil && ctx.Err() == nil {
 		r.config.Logger.Warn("failed to store the volumes or logs of simulated pods; retrying", "error", err)
 	}
+	return failures
 }
 
 // save stores all changes. After an error they are still unsaved, and a later report tries again.
-func (r *Runtime) save(ctx context.Context) error { return r.saveChanges(ctx, false) }
+func (r *Runtime) save(ctx context.Context) error {
+	_, err := r.saveChanges(ctx, false)
+	return err
+}
 
-func (r *Runtime) saveChanges(ctx context.Context, scratchOnlyIfDue bool) error {
+func (r *Runtime) saveChanges(ctx context.Context, scratchOnlyIfDue bool) (map[string]error, error) {
 	s := &r.storage
 	s.saving.Lock()
 	defer s.saving.Unlock()
@@ -193,9 +209,9 @@ func (r *Runtime) saveChanges(ctx context.Context, scratchOnlyIfDue bool) error 
 	r.kernel.Do(func() { batch = r.takeBatch() })
 	if r.config.Store == nil {
 		r.kernel.Do(func() { clear(s.writers) })
-		return nil
+		return nil, nil
 	}
-	err := errors.Join(batch.write(ctx, r.config.Store), r.saveScratch(scratchOnlyIfDue))
+	err := errors.Join(batch.write(ctx, r.config.Store), r.saveScratch(scratchOnlyIfDue, batch.failures))
 	r.kernel.Do(func() {
 		stored := len(batch.exited) - len(batch.logs)
 		for _, c := range batch.exited[:stored] {
@@ -214,21 +230,22 @@ func (r *Runtime) saveChanges(ctx context.Context, scratchOnlyIfDue bool) error 
 			r.saveAfter(saveRetry)
 		}
 	})
-	return err
+	return batch.failures, err
 }
 
 // reportFailures records the result of a save. A container's own command does not wait for one, so its pod gets an
 // event.
 func (r *Runtime) reportFailures(failures map[string]error) {
 	s := &r.storage
-	for _, handle := range slices.Sorted(maps.Keys(failures)) {
-		if c := s.writers[handle]; c != nil {
-			c.event(corev1.EventTypeWarning, "FailedVolumeSave", failures[handle].Error())
+	for _, key := range slices.Sorted(maps.Keys(failures)) {
+		if c := s.writers[key]; c != nil {
+			c.event(corev1.EventTypeWarning, "FailedVolumeSave", failures[key].Error())
 		}
 	}
-	s.failures = failures
-	maps.DeleteFunc(s.writers, func(handle string, _ *container) bool {
-		return failures[handle] != nil || !s.dirty[handle]
+	maps.DeleteFunc(s.writers, func(key string, _ *container) bool {
+		current, isScratch := s.scratchCurrent[key]
+		unsaved := s.dirty[key] || isScratch && !current
+		return failures[key] != nil || !unsaved
 	})
 }
 
@@ -281,8 +298,7 @@ func (b *saveBatch) write(ctx context.Context, store *podstore.Store) error {
 	var errs []error
 	for _, handle := range slices.Sorted(maps.Keys(b.volumes)) {
 		if err := store.SaveVolume(ctx, handle, b.volumes[handle]); err != nil {
-			b.failures[handle] = fmt.Errorf(
-				"changes to volume %s could not be saved, and are lost if the server stops: %w", handle, err)
+			b.failures[handle] = fmt.Errorf("changes to volume %s %s: %w", handle, notSaved, err)
 			errs = append(errs, b.failures[handle])
 		} else {
 			delete(b.volumes, handle)

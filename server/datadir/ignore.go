@@ -6,7 +6,8 @@ import "kuberow/internal/base/gitignore"
 // files there, so "*" would be wrong.
 var privateFiles = []string{
 	"/cluster.db", "/cluster.db-journal", "/cluster.db-shm", "/cluster.db-wal", "/cluster.db.rescued*",
-	"/cluster.db.v*-backup*", "/cluster.lock", "/container-files.json", "/kubeconfig", "/pki/", "/restored-volumes/",
+	"/cluster.db.v*-backup*", "/cluster.lock", "/container-files.json", "/container-files/", "/kubeconfig", "/pki/",
+	"/restored-volumes/",
 	"/.kuberow-*", // temporary files
 }
 

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
 	"kuberow/server/hostnet"
+	"kuberow/server/settings"
 	"kuberow/simulator"
 )
 
@@ -38,18 +40,25 @@ func (l *Leader) AnnounceJump(seconds int64) {
 	}
 }
 
-// StopPods ends a term. Containers keep running, and the next leader adopts them.
-func (l *Leader) StopPods(log *slog.Logger) {
+// StopPods ends a term. Containers keep running, and the next leader adopts them. It fails if simulated pods have lost
+// changes, unless another leader already runs the pods, as it may while this one is partitioned.
+func (l *Leader) StopPods(config *settings.Settings, log *slog.Logger) error {
 	if k := l.Kubelet.Swap(nil); k != nil {
 		k.Stop()
 	}
 	runtime := l.Simulator.Swap(nil)
 	if runtime == nil {
-		return
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
 	defer cancel()
-	if err := runtime.Close(ctx); err != nil {
-		log.Warn("the latest changes to the volumes and logs of simulated pods were not stored", "error", err)
+	err := runtime.Close(ctx)
+	if err == nil {
+		return nil
 	}
+	if config.Mode == settings.Replicated && lostScratchFiles(config.DataDir) {
+		log.Warn("another leader took over the simulated pods before their latest changes were saved", "error", err)
+		return nil
+	}
+	return fmt.Errorf("simulated pods lost their latest changes: %w", err)
 }

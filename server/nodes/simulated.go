@@ -171,12 +171,12 @@ func (s *simulatedNodes) open(ctx context.Context, t *Term) (*simulator.Runtime,
 	isGrading := s.config.Exercise && s.config.Mode == settings.Deterministic
 	keepsFiles := !s.config.Ephemeral && !isGrading
 	if keepsFiles && s.config.Mode == settings.Replicated {
-		if keepsFiles, err = takeScratchFile(s.config.DataDir); err != nil {
+		if keepsFiles, err = takeScratchFiles(s.config.DataDir); err != nil {
 			t.Log.Warn("failed to take over the files of simulated containers", "error", err)
 		}
 	}
 	if keepsFiles {
-		config.ScratchFile = filepath.Join(s.config.DataDir, scratchFile)
+		config.ScratchFile = filepath.Join(s.config.DataDir, podstore.ScratchFile)
 	}
 	if s.config.Mode == settings.Deterministic { // its clock does not move while the machine sleeps
 		return simulator.Open(ctx, config)

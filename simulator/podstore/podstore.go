@@ -3,6 +3,8 @@
 //
 // Writes go through Raft and wait for the commit. The leader's simulator is the only writer, and makes one write at
 // a time. The rows may contain secrets: the class port, exports and submissions must not read them.
+//
+// [Scratch] keeps the other files of running pods, outside the cluster's database.
 package podstore
 
 import (
