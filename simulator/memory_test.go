@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"net/netip"
 	"os"
@@ -31,7 +32,7 @@ const redisID = "simulated://redis"
 func startRedis(t *testing.T, isExercise bool, command ...string) *redisPod {
 	p := &redisPod{t: t, command: command, config: Config{
 		Clock: clocktesting.NewFakeClock(noon), Logger: slog.New(slog.DiscardHandler),
-		ScratchFile: filepath.Join(t.TempDir(), "files.json"), RepeatScripts: true,
+		ScratchFile: filepath.Join(t.TempDir(), podstore.ScratchFile), RepeatScripts: true,
 		Store: &podstore.Store{
 			DB: storetest.Open(t).Reader(), Propose: func(context.Context, *sqlstore.PodData) error { return nil },
 		},
@@ -64,8 +65,9 @@ func TestRedisKeepsItsKeysAcrossARestart(t *testing.T) {
 	for name, c := range map[string]struct {
 		isExercise bool
 		command    []string
+		dumped     int // not in an exercise, where a crash must still lose the keys
 	}{
-		"default":          {},
+		"default":          {dumped: 1},
 		"no save points":   {command: []string{"redis-server", "--save", ""}},
 		"exercise":         {isExercise: true},
 		"exercise, script": {isExercise: true, command: []string{"sh", "-c", "redis-server & wait"}},
@@ -77,9 +79,8 @@ func TestRedisKeepsItsKeysAcrossARestart(t *testing.T) {
 				must(t, p.Close(t.Context()))
 				p.open()
 			}
-			// The dump file must not gain the keys, or a crash would no longer lose them.
 			const script = "redis-cli keys '*'; redis-cli get new; grep -c new dump.rdb; true"
-			if got, want := p.exec(script), "new\n2\n0\n"; got != want {
+			if got, want := p.exec(script), fmt.Sprintf("new\n2\n%d\n", c.dumped); got != want {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})

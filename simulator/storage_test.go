@@ -31,7 +31,7 @@ type claimPod struct {
 	failure error // of each write to the store
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

@@ -45,6 +45,7 @@ type Kernel struct {
 	current    *Process              // nil unless a program is running
 	coroutines map[*Process]struct{} // processes whose program has not returned
 	spare      *coroutine            // only during advance, so that an idle kernel has no goroutine
+	servers    []*Process            // those that have called KeepMemory
 	closed     bool
 
 	memory, files vfs.Quota
@@ -117,11 +118,13 @@ func (k *Kernel) advance(target time.Time) {
 	k.now = target
 }
 
-// Close ends all coroutines. Their commands' OnExit is not called.
+// Close ends all coroutines. Their commands' OnExit is not called, and only a server that has called
+// [Process.KeepMemory] gets a signal.
 func (k *Kernel) Close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.closed = true
+	k.terminateServers()
 	for p := range k.coroutines {
 		p.Container.Kill(Exit{Code: SIGKILL.Status()})
 	}
