@@ -16,7 +16,7 @@ func TestCredentialsKeepTheirNumbersAcrossAStop(t *testing.T) {
 	put("m", "quince")
 	put("o", "quince")
 	imported, report := runImport(t, Options{Source: source.source()})
-	contains(t, report, "Passwords and tokens hidden", "ConfigMap default/m")
+	contains(t, report, "other passwords may remain", "ConfigMap default/m")
 	c := serve(t, imported.options.DataDir)
 	c.await(values, "hidden-1,hidden-1")
 

@@ -41,7 +41,7 @@ func (c *Copy) removeSecretValues(o *object) error {
 func (c *Copy) replaceJSON(o *object, hidden []byte) {
 	if !bytes.Equal(hidden, o.json) {
 		o.json = hidden
-		c.report.add("Passwords and tokens hidden; --include-secret-values keeps them", o.String())
+		c.report.add("Some values replaced, but other passwords may remain; --include-secret-values keeps all", o.String())
 	}
 }
 

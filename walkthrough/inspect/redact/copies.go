@@ -1,6 +1,6 @@
 package redact
 
-// A Secret's value may be copied into a ConfigMap, a variable or an argument.
+// A Secret's value may be copied into a ConfigMap, a variable, an argument or an annotation.
 // Unlike a message, such text configures a program, so what only resembles a value must stay as it is.
 
 import (
@@ -16,7 +16,7 @@ import (
 const copyName = "a Secret's value"
 
 // copyFields are the fields in which Credentials hides known values.
-var copyFields = []string{"data", "env", "command", "args"}
+var copyFields = []string{"data", "env", "command", "args", "annotations"}
 
 var (
 	// plainWord matches a value that other words and numbers contain by chance, such as admin.

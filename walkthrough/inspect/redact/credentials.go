@@ -11,19 +11,14 @@ import (
 	"kuberow/internal/base/textmask"
 )
 
-// Credentials also occur outside Secrets. These rules find the usual forms, and cannot find all.
+// Credentials also occur outside Secrets. The search for them is best effort, because every program has a form of its
+// own. It is closed: add no rule for another program or format.
 
 // A Replacer returns the text to put in place of a credential. name is that of its variable, field or flag.
 type Replacer func(name, value string) string
 
 // Hide is the Replacer that returns Hidden.
 func Hide(_, _ string) string { return Hidden }
-
-var credentialWords = []string{
-	"pass", "password", "passwd", "passphrase", "pwd", "_pw", "masterauth", "credential", "credentials", "secret", "token",
-	"apikey", "api_key", "api-key", "accesskey", "access_key", "access-key",
-	"secretkey", "secret_key", "secret-key", "privatekey", "private_key", "private-key",
-}
 
 var (
 	urlPassword = lazyregexp.New(`://[^\s:/@"]*:([^\s/"]+)@`)
@@ -51,17 +46,12 @@ var (
 // opaqueFields stay as they are, because they select objects or hold a schema's examples.
 var opaqueFields = []string{"labels", "matchLabels", "selector", "nodeSelector", "openAPIV3Schema", "managedFields"}
 
-// IsCredentialName reports whether a name ends in a word such as password or token.
-func IsCredentialName(name string) bool {
-	const longestWord = len("credentials")
-	end := strings.ToLower(name[max(0, len(name)-longestWord):])
-	return slices.ContainsFunc(credentialWords, func(word string) bool { return strings.HasSuffix(end, word) })
-}
-
 // IsCredential reports whether a field is a string with a name such as password, or the value of such a variable.
 func IsCredential(object map[string]any, field string) bool {
 	_, isString := object[field].(string)
-	return isString && IsCredentialName(nameOf(object, field))
+	name := nameOf(object, field)
+	isVariable := name != field
+	return isString && (IsCredentialName(name) || isVariable && hasCredentialWord(name))
 }
 
 func nameOf(object map[string]any, field string) string {
@@ -198,7 +188,7 @@ func lastWord(text string) string {
 }
 
 // Credentials replaces the credentials in a decoded object, in the order of their paths, and reports whether that has
-// changed it. In ConfigMaps, variables and command lines, it also hides the values that are known.
+// changed it. In copyFields, it also hides the values that are known.
 func Credentials(object any, known *Known, replace Replacer) bool {
 	w := credentialWalker{known: known, replace: replace}
 	w.walk(object, "")
@@ -223,6 +213,7 @@ type credentialWalker struct {
 	changes int
 	inFile  bool // in a JSON file of a ConfigMap, which need not follow the API's conventions
 	inCopy  bool // in JSON inside one of copyFields
+	inKeys  bool // in the data of a ConfigMap
 }
 
 // walk takes a value and the name of the field that holds it.
@@ -241,7 +232,9 @@ func (w *credentialWalker) walk(v any, parent string) {
 			}
 			text, isString := v[field].(string)
 			if !isString && !slices.Contains(opaqueFields, field) {
+				w.inKeys = field == "data" && !w.inFile && isConfigMap(v, parent)
 				w.walk(v[field], field)
+				w.inKeys = false
 			}
 			if !isString {
 				continue
@@ -254,6 +247,11 @@ func (w *credentialWalker) walk(v any, parent string) {
 	case []any:
 		w.list(v, parent, nil)
 	}
+}
+
+// isConfigMap allows for a patch and for an item of a list, which have no kind.
+func isConfigMap(object map[string]any, parent string) bool {
+	return object["kind"] == "ConfigMap" || object["kind"] == nil && (parent == "" || parent == "items")
 }
 
 // list also takes the command that precedes a container's args.
@@ -295,7 +293,12 @@ func (w *credentialWalker) field(object map[string]any, field, parent string) st
 	if parent == "binaryData" {
 		return w.binary(text)
 	}
-	if !IsCredential(object, field) {
+	if name := nameOf(object, field); !IsCredentialName(name) {
+		if (w.inKeys || parent == "env") && hasCredentialWord(name) {
+			if with := w.replace.literal(name, text); with != text {
+				return with
+			}
+		}
 		return w.text(text, field, parent)
 	}
 	followsAPI := parent != "data" && !w.inFile

@@ -97,7 +97,7 @@ func copyTexts(value []byte) map[string]string {
 				walk(item, place+"/"+strconv.Itoa(i), field, field)
 			}
 		case string:
-			if slices.Contains(copyFields, parent) {
+			if slices.Contains(copyFields, parent) && field != lastApplied { // which repeats the other fields
 				texts[place] = v
 			}
 		}
