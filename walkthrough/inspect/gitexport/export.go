@@ -69,7 +69,7 @@ type Result struct {
 // Export commits the revisions that the repository in dir lacks. The directory must be missing, empty or an
 // earlier export of the same cluster.
 func Export(ctx context.Context, db *sqlx.DB, dir string, options Options) (Result, error) {
-	e := &exporter{Options: options, pack: newPack()}
+	e := &exporter{Options: options, pack: newPack(), hidden: map[string]hiddenFields{}}
 	absolute, err := filepath.Abs(dir) // go-git expands a leading ~, and package os does not
 	if err == nil {
 		err = e.run(ctx, db, absolute)
@@ -125,6 +125,7 @@ type exporter struct {
 	Result
 	known      *redact.Known
 	recalled   redact.Recollection
+	hidden     map[string]hiddenFields // by the object's key
 	yaml       yamlWriter
 	repository *git.Repository
 	previous   *object.Commit // the tip before this export; nil for none
@@ -250,25 +251,29 @@ func (e *exporter) put(r *row) error {
 	path := r.path()
 	if r.Deleted {
 		e.tree.put(path, plumbing.ZeroHash)
+		delete(e.hidden, r.Key)
 		return nil
 	}
-	text, err := e.render(*r)
+	text, hidden, err := e.render(*r)
 	if err != nil {
 		return err
 	}
+	if notes := hidden.noteChanges(e.hidden[r.Key], r.Revision); notes != "" {
+		text = append([]byte(notes), text...)
+	}
+	e.hidden[r.Key] = hidden
 	// A new object resembles the last one of its resource.
 	e.tree.put(path, e.pack.add(plumbing.BlobObject, text, strings.Join(path, "/"), path[1]))
 	return nil
 }
 
-// render returns the contents of an object's file.
-func (e *exporter) render(r row) ([]byte, error) {
-	r.Value = e.recalled.Messages(e.known, r.Key, r.Value)
-	text, err := r.content(&e.yaml, e.known)
+// render returns the contents of an object's file, without the notes on its hidden fields.
+func (e *exporter) render(r row) ([]byte, hiddenFields, error) {
+	text, hidden, err := r.content(&e.yaml, e.known, e.recalled.Messages(e.known, r.Key, r.Value))
 	if err != nil {
-		return nil, fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
+		return nil, nil, fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
 	}
-	return text, nil
+	return text, hidden, nil
 }
 
 // withoutBrackets removes the characters that delimit the email address in a commit header.

@@ -1,6 +1,7 @@
 package gitexport
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"regexp"
@@ -65,24 +66,29 @@ func isPortable(c byte) bool {
 }
 
 // content returns the object as kubectl get -o yaml prints it, with embedded Secrets and credentials redacted.
-func (r *row) content(w *yamlWriter, known *redact.Known) ([]byte, error) {
+// value is the row's, with its messages already redacted.
+func (r *row) content(w *yamlWriter, known *redact.Known, value []byte) (text []byte, hidden hiddenFields, err error) {
 	var object map[string]any
-	value := redact.Value(r.Key, r.Value)
+	value = redact.Value(r.Key, value)
 	isObject := utiljson.Unmarshal(value, &object) == nil && object != nil
 	if !isObject {
 		// An etcd client can store any bytes. They are left out, because they cannot be checked for Secrets.
 		//nolint:nilerr // the file says so
 		return fmt.Appendf(nil, "# The value of %q at revision %d is not a JSON object (%d bytes).\n",
-			r.Key, r.Revision, len(r.Value)), nil
+			r.Key, r.Revision, len(r.Value)), nil, nil
 	}
-	redact.Credentials(object, known, redact.Hide)
+	if redact.Credentials(object, known, redact.Hide) || !bytes.Equal(value, r.Value) {
+		hidden = findHidden(r.Value, object)
+	}
 	if metadata, ok := object["metadata"].(map[string]any); ok {
 		metadata["resourceVersion"] = strconv.FormatInt(r.Revision, 10)
 	}
 	if !yamllimit.Indentable(value) {
-		return utiljson.Marshal(object) // JSON is valid YAML
+		text, err = utiljson.Marshal(object) // JSON is valid YAML
+		return text, hidden, err
 	}
 	// sigs.k8s.io/yaml uses the same encoder, but first parses JSON as YAML, which fails on long keys and on
 	// some control characters.
-	return w.marshal(object)
+	text, err = w.marshal(object)
+	return text, hidden, err
 }

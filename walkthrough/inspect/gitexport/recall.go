@@ -24,8 +24,12 @@ func (e *exporter) recall(ctx context.Context, db *sqlx.DB, rows []row) error {
 	if err != nil {
 		return err
 	}
+	exportedUpTo, err := RevisionOf(e.previous)
+	if err != nil {
+		return err
+	}
 	for _, r := range rows {
-		if err := e.recallFile(top, r); err != nil {
+		if err := e.recallFile(top, r, r.Revision > exportedUpTo); err != nil {
 			return fmt.Errorf("%s: %w", r.Key, err)
 		}
 	}
@@ -33,7 +37,8 @@ func (e *exporter) recall(ctx context.Context, db *sqlx.DB, rows []row) error {
 	return err
 }
 
-func (e *exporter) recallFile(top *object.Tree, r row) error {
+// recallFile takes whether the object has changed in revisions that were compacted before any export read them.
+func (e *exporter) recallFile(top *object.Tree, r row, afterGap bool) error {
 	file, err := top.File(strings.Join(r.path(), "/"))
 	if errors.Is(err, object.ErrFileNotFound) {
 		return nil
@@ -42,12 +47,23 @@ func (e *exporter) recallFile(top *object.Tree, r row) error {
 		return err
 	}
 	exported, err := file.Contents()
-	if err != nil || !strings.Contains(exported, redact.Hidden) && !e.known.HasUnchecked() {
+	if err != nil {
 		return err
 	}
-	current, err := e.render(r)
-	if err != nil || string(current) == exported {
+	exported, e.hidden[r.Key] = cutNotes(exported)
+	mayHide := strings.Contains(exported, redact.Hidden) || e.known.HasUnchecked()
+	if !mayHide && !afterGap {
+		return nil
+	}
+	current, hidden, err := e.render(r)
+	if err != nil {
 		return err
+	}
+	if afterGap {
+		e.hidden[r.Key].forgetValues(hidden)
+	}
+	if !mayHide || string(current) == exported {
+		return nil
 	}
 	shown, err := asJSON(exported)
 	if err != nil {
