@@ -38,7 +38,7 @@ func checkGiven(ctx context.Context, db *sqlx.DB, dataDir string) error {
 	if Given(dataDir) != "" {
 		return nil
 	}
-	hides, err := submission.HidesMessages(ctx, db)
+	hides, err := submission.HidesValues(ctx, db)
 	if hides {
 		return fmt.Errorf("%s is missing, so a submission could hide a value that the grader expects; "+
 			"resume the lab with kuberow lab start, and try again", filepath.Join(dataDir, givenFile))

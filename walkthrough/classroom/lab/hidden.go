@@ -1,14 +1,11 @@
 package lab
 
-// A submission hides its student's Secret values in messages, and such a value may be a word that grade.sql looks for.
-// Nothing shows which text a row of the query has read. So the query runs again with guesses in place of the hidden
-// values, and a row that changes is undecided. Guesses miss what a query computes, so a row that failed is also
-// undecided if the query names a field with hidden text.
+// A submission hides its student's Secret values, and such a value may be a word that grade.sql looks for. Nothing
+// shows which text a row of the query has read. So the query runs once more, with other text in place of the hidden
+// values. A row is undecided if it changes, or if it fails while the query names a field with hidden text.
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,16 +13,14 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 	"kuberow/tables"
 	"kuberow/walkthrough/classroom/submission"
 	"kuberow/walkthrough/internal/gradeviews"
 	"kuberow/walkthrough/internal/sqlquery"
 )
 
-const hiddenReview = "the result may depend on a message in which a Secret's value is hidden"
-
-// maxGuesses bounds the runs of the query. With more, all of its rows are undecided.
-const maxGuesses = 50
+const hiddenReview = "the result may depend on a text in which a Secret's value is hidden"
 
 // markChanged makes each result undecided that another run does not repeat.
 func markChanged(results, other []Result) {
@@ -37,38 +32,40 @@ func markChanged(results, other []Result) {
 	}
 }
 
-// A hiddenText is a message or command line with placeholders, and the path of its field.
-type hiddenText struct{ Path, Text string }
+// hiddenPathsSQL returns the paths of the fields that have placeholders.
+const hiddenPathsSQL = `
+	SELECT fullkey FROM kv, json_tree(iif(instr(kv.value, ?1), kv.value, '{}')) WHERE instr(atom, ?1)
+	UNION SELECT 'command' FROM request WHERE instr(command, ?1)`
 
-const hiddenTextsSQL = `
-	SELECT fullkey AS path, atom AS text FROM kv, json_tree(iif(instr(kv.value, ?1), kv.value, '{}')) WHERE instr(atom, ?1)
-	UNION SELECT 'command', command FROM request WHERE instr(command, ?1)`
-
-// markHiddenRows marks the results of grade.sql. It leaves its last guess in the database.
+// markHiddenRows marks the results of grade.sql. It leaves the other text in the database.
 func (a *attempt) markHiddenRows(ctx context.Context, db *sqlx.DB, rows []Result) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	var hidden []hiddenText
-	if err := db.SelectContext(ctx, &hidden, hiddenTextsSQL, submission.PlaceholderStart); err != nil {
+	var paths []string
+	if err := db.SelectContext(ctx, &paths, hiddenPathsSQL, submission.PlaceholderStart); err != nil {
 		return fmt.Errorf("look for hidden text: %w", err)
 	}
-	if len(hidden) == 0 {
+	if len(paths) == 0 {
 		return nil
 	}
-	query := a.names.Replace(string(a.files["grade.sql"]))
-	whole, err := withViews(ctx, db, query)
+	tokens, err := withViews(ctx, db, a.names.Replace(string(a.files["grade.sql"])))
 	if err != nil {
 		return err
 	}
-	isNamed := namesField(whole, hidden)
-	guesses := append(fittingGuesses(query, hidden, isNamed), guess{others: strings.Join(literalsOf(whole), " ")})
+	isNamed := namesField(tokens, paths)
 	for i, r := range rows {
-		if isNamed && !r.Passed || len(guesses) > maxGuesses {
+		if isNamed && !r.Passed {
 			rows[i].Review = hiddenReview
 		}
 	}
-	return a.tryGuesses(ctx, db, guesses, rows)
+	// Any text would do for a row that fails. One that passes because a word is absent needs a text with that word.
+	if err := fillPlaceholders(ctx, db, strings.Join(literalsOf(tokens), " ")); err != nil {
+		return err
+	}
+	other, _ := a.grade(ctx, db) // a query that now fails has read the text, and repeats no row
+	markChanged(rows, other)
+	return ctx.Err()
 }
 
 // withViews returns the tokens of a query, and those of the views that it reads.
@@ -93,14 +90,19 @@ func withViews(ctx context.Context, db *sqlx.DB, query string) ([]string, error)
 	return tokens, nil
 }
 
-// lastName matches the name of a field at the end of its path.
-var lastName = lazyregexp.New(`([\w-]+)"?(\[\d+\])*$`)
+var (
+	// lastName matches the name of a field at the end of its path.
+	lastName = lazyregexp.New(`([\w-]+)"?(\[\d+\])*$`)
+	// inMap matches a field that a query can read without its name, as one entry of a map.
+	inMap = lazyregexp.New(`(\.(?:data|binaryData|annotations))\.`)
+)
 
-func namesField(tokens []string, hidden []hiddenText) bool {
+func namesField(tokens, paths []string) bool {
 	text := strings.ToLower(strings.Join(tokens, " "))
-	return slices.ContainsFunc(hidden, func(h hiddenText) bool {
-		m := lastName().FindStringSubmatch(h.Path)
-		return m == nil || strings.Contains(text, strings.ToLower(m[1]))
+	isNamed := func(match []string) bool { return match != nil && strings.Contains(text, strings.ToLower(match[1])) }
+	return slices.ContainsFunc(paths, func(path string) bool {
+		name := lastName().FindStringSubmatch(path)
+		return name == nil || isNamed(name) || isNamed(inMap().FindStringSubmatch(path))
 	})
 }
 
@@ -115,79 +117,17 @@ func literalsOf(tokens []string) (literals []string) {
 	return slices.Compact(literals)
 }
 
-// A guess has values for some placeholders, and optionally one for all others.
-type guess struct {
-	values map[string]string
-	others string
-}
-
-// fittingGuesses returns the guesses with which a message would equal a literal of the query, or start or end as a
-// pattern does. A wildcard stays in them, where it matches itself. A query that does not name the field can find the
-// ends of a message only by the quotes in its JSON.
-func fittingGuesses(query string, hidden []hiddenText, isNamed bool) (guesses []guess) {
-	seen := map[string]bool{}
-	add := func(g guess) {
-		if key := fmt.Sprint(g); !seen[key] && (g.values != nil || strings.Trim(g.others, "%*") != "") {
-			seen[key] = true
-			guesses = append(guesses, g)
+// fillPlaceholders puts a text in place of the start of each placeholder. Its number stays, so equal values stay
+// equal, and others different.
+func fillPlaceholders(ctx context.Context, db *sqlx.DB, text string) error {
+	text += " "
+	for update, with := range map[string]string{
+		`UPDATE kv SET value = replace(value, ?1, ?2) WHERE instr(value, ?1)`:            textmask.Quoted(text)[0],
+		`UPDATE request SET command = replace(command, ?1, ?2) WHERE instr(command, ?1)`: text,
+	} {
+		if _, err := db.ExecContext(ctx, update, submission.PlaceholderStart, with); err != nil {
+			return fmt.Errorf("replace the hidden text: %w", err)
 		}
 	}
-	for _, literal := range literalsOf(sqlquery.Tokens(query)) {
-		if !isNamed && !strings.Contains(literal, `"`) {
-			continue
-		}
-		for text := range strings.SplitSeq(literal, `"`) {
-			for _, h := range hidden {
-				add(guess{values: submission.Fit(h.Text, text)})
-			}
-			if strings.ContainsAny(text, "%*") {
-				words := strings.Fields(text)
-				add(guess{others: words[0]})
-				add(guess{others: words[len(words)-1]})
-			}
-		}
-	}
-	return guesses
-}
-
-// fill replaces the placeholders in a text, which may be JSON.
-func (g guess) fill(text string, isJSON bool) string {
-	return submission.Placeholder().ReplaceAllStringFunc(text, func(placeholder string) string {
-		value := cmp.Or(g.values[placeholder], g.others, placeholder)
-		if !isJSON {
-			return value
-		}
-		quoted, _ := json.Marshal(value) // cannot fail for a string
-		return string(quoted[1 : len(quoted)-1])
-	})
-}
-
-func (a *attempt) tryGuesses(ctx context.Context, db *sqlx.DB, guesses []guess, rows []Result) error {
-	var originals []struct {
-		ID       int64
-		Text     string
-		IsObject bool `db:"is_object"`
-	}
-	err := db.SelectContext(ctx, &originals, `SELECT id, value AS text, 1 AS is_object FROM kv WHERE instr(value, ?1)
-		UNION ALL SELECT id, command, 0 FROM request WHERE instr(command, ?1)`, submission.PlaceholderStart)
-	if err != nil {
-		return fmt.Errorf("read the hidden text: %w", err)
-	}
-	for _, g := range guesses {
-		if !slices.ContainsFunc(rows, func(r Result) bool { return !r.undecided() }) {
-			break
-		}
-		for _, o := range originals {
-			update := `UPDATE request SET command = ? WHERE id = ?`
-			if o.IsObject {
-				update = `UPDATE kv SET value = ? WHERE id = ?`
-			}
-			if _, err := db.ExecContext(ctx, update, g.fill(o.Text, o.IsObject), o.ID); err != nil {
-				return fmt.Errorf("guess the hidden text: %w", err)
-			}
-		}
-		guessed, _ := a.grade(ctx, db) // a query that now fails has read the text, and repeats no row
-		markChanged(rows, guessed)
-	}
-	return ctx.Err()
+	return nil
 }

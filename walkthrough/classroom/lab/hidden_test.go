@@ -59,17 +59,16 @@ criteria:
 			want: []string{"ppfppfpf", "uuuupfpf", "uuuuuupf"}},
 		"a query for the message": {query: message + `
 			SELECT 'equal' AS criterion, 1 AS points, text = 'backup ' || 'finished' AS passed FROM m
-			UNION ALL SELECT 'unequal', 1, text <> 'backup finished' FROM m
-			UNION ALL SELECT 'prefix', 1, text NOT LIKE 'Backup fin%' FROM m
+			UNION ALL SELECT 'absent', 1, text NOT LIKE '%finished%' FROM m
+			UNION ALL SELECT 'phrase', 1, text NOT LIKE '%backup finished%' FROM m
 			UNION ALL SELECT 'first word', 1, text LIKE 'backup %' FROM m
 			UNION ALL SELECT 'present', 1, text <> '' FROM m`,
 			want: []string{"pffpp", "uuupp", "uuuup"}},
 		"a query for other fields": {query: `
-			SELECT 'raw' AS criterion, 1 AS points, json -> '$.status' LIKE '%finished"%' AS passed FROM all_objects
+			SELECT 'word' AS criterion, 1 AS points, json -> '$.status' LIKE '%up finished%' AS passed FROM all_objects
 				WHERE kind = 'Pod'
-			UNION ALL SELECT 'word', 1, json -> '$.status' LIKE '%up finished%' FROM all_objects WHERE kind = 'Pod'
 			UNION ALL SELECT 'count', 1, count(*) = 2 FROM all_objects WHERE kind = 'Pod'`,
-			want: []string{"ppf", "uuf", "uuf"}},
+			want: []string{"pf", "uf", "uf"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := labOf(t, "", "podSimulation: full\n"+c.criteria, c.query)
@@ -79,5 +78,25 @@ criteria:
 				}
 			}
 		})
+	}
+}
+
+func TestASubmissionHidesCopiesOfOnlyTheStudentsOwnValues(t *testing.T) {
+	l := labOf(t, "kubectl create configmap old --from-literal=A=from-setup", "", `
+		WITH c (name, a) AS (SELECT name, json ->> '$.data.A' FROM all_objects WHERE kind = 'ConfigMap')
+		SELECT 'old' AS criterion, 1 AS points, a = 'from-setup' AS passed FROM c WHERE name = 'old'
+		UNION ALL SELECT 'new', 1, a = 'from-student' FROM c WHERE name = 'new'`)
+	d, err := l.Begin(t.Context(), "ada", "")
+	must(t, err)
+	defer d.Close()
+	must(t, typeLine(t.Context(), d,
+		"kubectl create secret generic s --from-literal=A=from-setup --from-literal=B=from-student"))
+	must(t, typeLine(t.Context(), d, "kubectl create configmap new --from-literal=A=from-student"))
+	var file bytes.Buffer
+	must(t, submission.Write(t.Context(), d.Databases(), &file, "task"))
+	handins, err := l.GradeEach(t.Context(), [][]byte{file.Bytes()}, 5*time.Minute)
+	must(t, err)
+	if results := handins[0].Results; len(results) != 2 || results[0].status()[0] != 'p' || !results[1].undecided() {
+		t.Errorf("got %+v", handins[0])
 	}
 }

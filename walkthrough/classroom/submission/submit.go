@@ -55,7 +55,7 @@ func replaceSubmission(path string, write func(io.Writer) error) error {
 }
 
 // Write writes what a student hands in, as of one moment. The members of a cluster have the same history, but one may be behind.
-// given is the exercise's own text; see readKnown.
+// given is the exercise's own text; see hider.
 func Write(ctx context.Context, members []*sqlx.DB, out io.Writer, given ...string) error {
 	newest, others, err := split(ctx, members)
 	if err != nil {
@@ -110,7 +110,7 @@ func split(ctx context.Context, members []*sqlx.DB) (newest *sqlx.DB, others []*
 }
 
 func writeRows(
-	ctx context.Context, db sqlx.QueryerContext, table string, salt []byte, known *redact.Known, lines *json.Encoder,
+	ctx context.Context, db sqlx.QueryerContext, table string, salt []byte, known hider, lines *json.Encoder,
 ) error {
 	rows, err := db.QueryxContext(ctx, `SELECT `+sqlstore.Columns(table)+` FROM `+table+` ORDER BY 1`)
 	if err != nil {
@@ -139,7 +139,7 @@ func writeRows(
 		}
 		if table == "kv" && row[ValueColumn] != nil {
 			value := known.Messages([]byte(row[ValueColumn].(string)))
-			if row[ValueColumn], err = hashed(row[KeyColumn].(string), string(value), salt); err != nil {
+			if row[ValueColumn], err = known.hashed(row[KeyColumn].(string), string(value), salt); err != nil {
 				return err
 			}
 		}
@@ -150,10 +150,10 @@ func writeRows(
 	return rows.Err()
 }
 
-// hashed replaces the Secret values in a stored object with hashes. The grader accepts an object only in the
-// API server's own encoding, so a changed one is encoded again through its Go type.
-func hashed(key, value string, salt []byte) (string, error) {
-	text := redact.Hashed(key, []byte(value), salt)
+// hashed replaces the Secret values in a stored object with hashes, and hides their copies. The grader accepts an
+// object only in the API server's own encoding, so a changed one is encoded again through its Go type.
+func (h hider) hashed(key, value string, salt []byte) (string, error) {
+	text := h.copies(key, redact.Hashed(key, []byte(value), salt))
 	if string(text) == value {
 		return value, nil
 	}

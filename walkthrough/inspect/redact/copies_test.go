@@ -1,6 +1,7 @@
 package redact_test
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
@@ -14,7 +15,9 @@ import (
 func TestSharedFilesHideCopiesOfSecrets(t *testing.T) {
 	c := startLeaky(t, false)
 	c.store("s", "Quince7")
-	meta := metav1.ObjectMeta{Name: "copy"}
+	meta := metav1.ObjectMeta{Name: "copy", Annotations: map[string]string{"note": "use Quince7"}}
+	other := &corev1.Secret{ObjectMeta: meta, StringData: map[string]string{"a": "Damson7"}}
+	c.send(c.client.Post().Resource("secrets").Body(other), "create")
 	configMap := &corev1.ConfigMap{ObjectMeta: meta, Data: map[string]string{"a": "Medlar"}}
 	c.send(c.client.Post().Resource("configmaps").Body(configMap), "create")
 	configMap.Data["b"] = "Quince7"
@@ -24,7 +27,16 @@ func TestSharedFilesHideCopiesOfSecrets(t *testing.T) {
 		Name: "c", Image: "nginx", Args: []string{"-pQuince7"}, Env: []corev1.EnvVar{{Name: "A", Value: "Quince7"}},
 	}}
 	c.send(c.client.Post().Resource("pods").Body(pod), "run")
-	for name, file := range map[string]string{"export": exported(t, c.Database()), "saved page": c.savePage()} {
+	var dump bytes.Buffer
+	for _, resource := range []string{"pods", "configmaps", "secrets"} {
+		list, err := c.client.Get().Namespace("default").Resource(resource).DoRaw(t.Context())
+		must(t, err)
+		dump.Write(list)
+	}
+	for name, file := range map[string]string{
+		"export": exported(t, c.Database()), "saved page": c.savePage(), "import": imported(t, &dump),
+		"submission": c.submit("", "task"),
+	} {
 		if strings.Contains(file, "Quince7") || !strings.Contains(file, "Medlar") {
 			t.Errorf("the %s must have the ConfigMap, and not the Secret's value", name)
 		}
@@ -47,6 +59,7 @@ func TestOnlyCopiesOfSecretsAreHidden(t *testing.T) {
 	for _, pair := range [][2]string{
 		{`{"args":["-p§"],"command":["§"],"data":{"Quince7":"a § b"},"env":[{"name":"Quince7","value":"§"}]}`, "Quince7"},
 		{`{"data":{"a.json":"{\"a\":[\"§\"]}"},"env":[{"name":"A","value":"{\"a\":\"§\"}"}]}`, "Quince7"},
+		{`{"metadata":{"annotations":{"a":"§","b":"{\"c\":\"§\"}"}}}`, "Quince7"},
 		{`{"data":{"password":"§"}}`, "$uince"},
 		{`{"data":{"a":"keeper_name: §\nrole: goalkeeper"}}`, "keeper"},
 		{`{"data":{"a":"pin §, size 14815160"}}`, "481516"},

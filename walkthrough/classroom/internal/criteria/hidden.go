@@ -46,7 +46,7 @@ func isOpen(want *node, message string) bool {
 	case hidden == nil:
 		return false
 	case want.form == scalar:
-		return submission.Fit(message, want.text) != nil
+		return submission.Fits(message, want.text)
 	case len(want.fields) > 1 || want.fields["matches"] == nil:
 		return true
 	}
