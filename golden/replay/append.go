@@ -23,11 +23,14 @@ import (
 	"kuberow/simulator"
 )
 
+const hashesNotice = "The file has hashes of secrets, from which a weak password can be guessed."
+
 // An addition is a command that kuberow wire --record adds to a file.
 type addition struct {
 	*Command
 	output   outputBuffer
 	observer *observer
+	began    time.Time
 }
 
 // beginAddition checks the file, before the command has effects that could not be recorded.
@@ -38,7 +41,7 @@ func (c *Command) beginAddition() (*addition, error) {
 	if err := checkWritable(c.Record); err != nil {
 		return nil, err
 	}
-	a := &addition{Command: c}
+	a := &addition{Command: c, began: time.Now()}
 	if _, err := a.read(); err != nil {
 		return nil, err
 	}
@@ -101,6 +104,7 @@ func (a *addition) end(ctx context.Context, exit int) error {
 				screen.Plain(err.Error()))
 		}
 	}
+	run.ReadInput(".", a.began, s.Command, "")
 	obstacles := f.Obstacles(run, s.Command)
 	f.Append(run, s.Command, func(words []string) string {
 		if cd == "" {
@@ -123,6 +127,9 @@ func (a *addition) end(ctx context.Context, exit int) error {
 	if namespace := impliedNamespace(a.Config, s.Command); namespace != "" && run.UsesNamespace(namespace) {
 		fmt.Fprintf(s.Out, "Warning: the namespace %q comes from your context, but replay's is \"default\". "+
 			"Name it in the recorded command.\n", namespace)
+	}
+	if f.HasHashes() {
+		fmt.Fprintln(s.Out, hashesNotice)
 	}
 	fmt.Fprintln(s.Out, "The command ran once. If it makes random values, kuberow replay --update will find them.")
 	fmt.Fprintf(s.Out, "Recorded in %[1]s. To replay it: kuberow replay %[1]s\n", a.Record)

@@ -115,8 +115,10 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 func judge(f *recording.File, run *recording.Run) (report recording.Report, exposesSecret bool) {
 	exposesSecret = f.MaskEscaped(run) || f.ShowsCredential(run)
 	report = f.Compare(run)
-	if len(report) > 0 && f.PassesUnmasked(run) {
-		return nil, true
+	if len(report) > 0 {
+		if passes, showsSecret := f.PassesWithOwnMasks(run); passes {
+			return nil, exposesSecret || showsSecret
+		}
 	}
 	return report, exposesSecret
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -60,8 +61,16 @@ func (p *Replay) runOnce(ctx context.Context, d *document, learned *recording.Fi
 	if err := s.openEnvironment(ctx); err != nil {
 		return s, err
 	}
+	began := time.Now()
 	err = s.runSteps(ctx)
 	s.ended = time.Now()
+	if p.Update && !s.cluster.disposable {
+		var typed []string
+		for _, step := range s.file.Steps {
+			typed = append(typed, step.Command)
+		}
+		s.run.ReadInput(s.dir, began, nil, strings.Join(typed, "\n"))
+	}
 	return s, errors.Join(err, s.endShell(ctx))
 }
 

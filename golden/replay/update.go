@@ -134,7 +134,7 @@ func (s *session) printUpdate(merged *recording.File, runs int) {
 			key)
 	}
 	if merged.HasHashes() {
-		fmt.Fprintln(s.Out, "The file has hashes of secrets, from which a weak password can be guessed.")
+		fmt.Fprintln(s.Out, hashesNotice)
 	}
 	fmt.Fprint(s.Out, merged.LooseOutput(s.document.path))
 	fmt.Fprintf(s.Out, "Updated %s with %s from %s. Review the changes before you commit them.\n",

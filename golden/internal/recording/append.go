@@ -21,6 +21,7 @@ import (
 type withheld struct {
 	last   int // number in the file so far
 	hashes []string
+	kept   []string // the hashes of the values in the commands' input; see secrets_input.go
 }
 
 func (w *withheld) replace(text string) string {
@@ -29,6 +30,9 @@ func (w *withheld) replace(text string) string {
 	}
 	return secretPlaceholder().ReplaceAllStringFunc(text, func(hash string) string {
 		if !slices.Contains(w.hashes, hash) {
+			if slices.Contains(w.kept, hash) {
+				return hash
+			}
 			w.hashes = append(w.hashes, hash)
 		}
 		return fmt.Sprintf("<secret:%d>", w.last+1+slices.Index(w.hashes, hash))
@@ -70,8 +74,12 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 		words[i+1] = m.withheld.replace(hideInArgument(word, secrets))
 	}
 	step := &Step{Command: join(words), prose: f.trailer}
-	step.result = m.result([]*result{run.result(run.current(), "", f.rules, nil)})
 	f.Steps = append(f.Steps, step)
+	f.salt = f.saltForUpdate()
+	hasher := &masker{run: run, salt: f.salt}
+	m.withheld.hashes = each(m.withheld.hashes, hasher.salted)
+	m.withheld.kept = hasher.hashesInInput()
+	step.result = m.result([]*result{run.result(run.current(), f.salt, f.rules, nil)})
 	f.trailer = nil
 }
 

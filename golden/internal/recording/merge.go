@@ -10,7 +10,8 @@ import (
 )
 
 // Merge returns the file with new results: what the runs, which must be complete, agree on. It keeps what the user
-// wrote, and fails if an assertion no longer holds. Unless hashes is set, secrets are only numbered.
+// wrote, and fails if an assertion no longer holds. Unless hashes is set, the secrets outside the commands' input are
+// only numbered.
 func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	merged := *f
 	merged.clients = runs[0].clients(nil)
@@ -25,7 +26,7 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	}
 	m := &merger{recorded: recorded}
 	if !hashes {
-		m.withheld = &withheld{}
+		m.withheld = &withheld{kept: runs[0].keptHashes(merged.salt)}
 	}
 	merged.Steps = nil
 	n := 0

@@ -18,6 +18,7 @@ type Run struct {
 	chosen    chosen
 	secrets   secrets
 	temp      []string // see SurroundTemp
+	inputs    []string // see secrets_input.go
 	pemFields []pemField
 	commands  []*command // one per "$" line so far
 }

@@ -32,6 +32,9 @@ type secrets struct {
 	// credentials is like keys, for the passwords outside Secrets; see secrets_credentials.go.
 	credentials map[string]string
 
+	// inWords is like keys, for the values that a file has masked even inside a word; see secrets_stored.go.
+	inWords map[string]string
+
 	readPacked bool // see secrets_packed.go
 }
 
@@ -198,11 +201,14 @@ func (s *secrets) entries(at time.Time, inOutput bool) []textmask.Entry {
 	maps.Copy(keys, s.nestedOnly)
 	maps.Copy(keys, s.keys)
 	entries := s.entriesOf(keys, at, inOutput)
+	if inOutput {
+		entries = s.withReleasedWords(entries, at)
+	}
 	if len(s.credentials) == 0 {
 		return entries
 	}
 	others := s.entriesOf(s.credentialsBeyond(entries), at, inOutput)
-	return slices.Concat(s.attachedPasswords(at), others, entries) // a later entry wins
+	return slices.Concat(s.attachedPasswords(s.credentials, at), others, entries) // a later entry wins
 }
 
 // entriesOf takes the key of each value.

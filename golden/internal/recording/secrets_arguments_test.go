@@ -17,7 +17,7 @@ func TestPasswordAfterAFlagIsMaskedAndCompared(t *testing.T) {
 		t.Error("only the recorded password must pass")
 	}
 	earlier := parse(t, "# kuberow recording, format 6\nignore request * *\n$ client\n| Quince\n")
-	if !earlier.PassesUnmasked(session(t, script("Quince"))) {
+	if !passesWithOwnMasks(earlier, session(t, script("Quince"))) {
 		t.Error("a file of an earlier release fails")
 	}
 }

@@ -36,8 +36,8 @@ func (s *secrets) credentialsBeyond(entries []textmask.Entry) map[string]string 
 }
 
 // attachedPasswords covers mysql's -pPASSWORD, where a short value is not a whole word.
-func (s *secrets) attachedPasswords(at time.Time) (entries []textmask.Entry) {
-	for value := range s.credentials {
+func (s *secrets) attachedPasswords(values map[string]string, at time.Time) (entries []textmask.Entry) {
+	for value := range values {
 		since, isPublic := s.public[value]
 		if len(value) < shortestInWord && (!isPublic || since.After(at)) {
 			entries = append(entries, textmask.Entry{Value: "-p" + value, With: "-p" + hashedSecret(value)})
@@ -71,11 +71,16 @@ var anyPlaceholder = lazyregexp.New(`<[^<>]*>`)
 func (f *File) ShowsCredential(run *Run) bool {
 	run.mu.Lock()
 	defer run.mu.Unlock()
-	known := matcherOf(run.secrets.entriesOf(run.secrets.credentials, time.Now(), false))
+	return f.shows(run.secrets.entriesOf(run.secrets.credentials, time.Now(), false))
+}
+
+// shows reports whether the recorded results have one of the values.
+func (f *File) shows(values []textmask.Entry) bool {
+	known := matcherOf(values)
 	shows := func(l line) bool {
 		return !l.typed && len(known.Find(anyPlaceholder().ReplaceAllString(l.text, " "))) > 0
 	}
-	return len(run.secrets.credentials) > 0 && slices.ContainsFunc(f.Steps, func(s *Step) bool {
+	return len(values) > 0 && slices.ContainsFunc(f.Steps, func(s *Step) bool {
 		sends := func(r *request) bool { return slices.ContainsFunc(r.sent, shows) }
 		return slices.ContainsFunc(s.output, shows) || slices.ContainsFunc(s.requests, sends)
 	})

@@ -39,7 +39,7 @@ func TestFileWithAPasswordInAVariableStillPasses(t *testing.T) {
 	for password, passes := range map[string]bool{"Quince": true, "Medlar": false} {
 		f := parse(t, earlier)
 		run := session(t, withPassword(password))
-		if got := len(f.Compare(run)) == 0 || f.PassesUnmasked(run); got != passes || f.ShowsCredential(run) != passes {
+		if got := len(f.Compare(run)) == 0 || passesWithOwnMasks(f, run); got != passes || f.ShowsCredential(run) != passes {
 			t.Errorf("%s: passing and showing the password must be %t", password, passes)
 		}
 	}

@@ -16,7 +16,7 @@ func (f *File) MaskEscaped(run *Run) (found bool) {
 	run.mu.Lock()
 	defer run.mu.Unlock()
 	older := run.secrets
-	older.credentials = nil // PassesUnmasked compares those as they are
+	older.credentials = nil // PassesWithOwnMasks compares those as they are
 	known := older.replacer(time.Now(), false)
 	decoded := &textmask.Matcher{}
 	for value := range run.secrets.decoded {

@@ -4,8 +4,11 @@ import (
 	"encoding/base64"
 	"slices"
 	"strings"
+	"time"
 
 	"kuberow/golden/internal/varying"
+	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/textmask"
 )
 
 // A command may unpack a compressed Secret, as "helm get values" does with a release, and print any part of it.
@@ -62,24 +65,22 @@ func (r *Run) ReadPacked() bool {
 	return r.secrets.readPacked
 }
 
-// PassesUnmasked reports whether a file matches a run if the passwords outside Secrets are left readable, or the values
-// of Helm releases too, as they are in the files of earlier versions.
-func (f *File) PassesUnmasked(run *Run) bool {
-	swap := func(values *map[string]string, with map[string]string) (was map[string]string) {
-		run.mu.Lock()
-		defer run.mu.Unlock()
-		was = *values
-		*values = with
-		return was
+var shortWord = lazyregexp.New(`^[A-Za-z]{1,9}$`)
+
+// withReleasedWords masks a release's value such as "Secret" only as a whole word, because other words contain it.
+func (s *secrets) withReleasedWords(entries []textmask.Entry, at time.Time) []textmask.Entry {
+	words := map[string]string{}
+	for i, e := range entries {
+		name, isReleased := s.released[e.Value]
+		_, isKey := s.keys[e.Value]
+		_, isNested := s.nestedOnly[e.Value]
+		_, inWords := s.inWords[e.Value]
+		if isReleased && !isKey && !isNested && !inWords && shortWord().MatchString(e.Value) {
+			entries[i].InWords = false
+			words[e.Value] = name
+		}
 	}
-	credentials := swap(&run.secrets.credentials, map[string]string{})
-	defer swap(&run.secrets.credentials, credentials)
-	if len(credentials) > 0 && len(f.Compare(run)) == 0 {
-		return true
-	}
-	released := swap(&run.secrets.released, map[string]string{})
-	defer swap(&run.secrets.released, released)
-	return len(released) > 0 && len(f.Compare(run)) == 0
+	return append(s.attachedPasswords(words, at), entries...)
 }
 
 // anyOutput matches whatever a command prints.

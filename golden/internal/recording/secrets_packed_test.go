@@ -44,7 +44,7 @@ func TestValuesOfReleasesAreMaskedInOutput(t *testing.T) {
 func TestFileWithReadableValuesOfAReleaseKeepsItsVerdict(t *testing.T) {
 	for value, want := range map[string]bool{"Quince-1": true, "Quince-2": false} {
 		f := parse(t, "# kuberow recording, format 4\nignore request * *\n$ client\n| apiKey: Quince-1")
-		if f.PassesUnmasked(session(t, installs(t, value)+"print apiKey: "+value)) != want {
+		if passesWithOwnMasks(f, session(t, installs(t, value)+"print apiKey: "+value)) != want {
 			t.Errorf("with %s, passing must be %t", value, want)
 		}
 	}
