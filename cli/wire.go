@@ -33,7 +33,7 @@ The server and credentials come from the first of --kubeconfig, KUBECONFIG, the 
 the {} in {}/PATH or --server={} is replaced by a URL that needs no credentials. Other braces, as in JSON, are kept.
 Requests are limited to 1 MiB of headers and 64 MiB of body.
 
-Tokens and Secret values are masked. Passwords stored elsewhere are not, so review a recording before you share it.`,
+Secret values and their exact copies are masked. Other passwords may remain, so review a recording before you share it.`,
 		Example: `  kuberow wire -- kubectl get pods
   kuberow wire --sql -- kubectl apply -f web.yaml
   kuberow wire --bytes spec.containers.resources -- kubectl describe pod web-1
