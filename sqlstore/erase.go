@@ -3,7 +3,7 @@ package sqlstore
 import "database/sql"
 
 // Besides kv, two local tables have copies of a Secret: proposal, in plain text, and raft_log. Compaction must reach
-// both. The writer runs with secure_delete, so that a snapshot does not have the values in its free pages either.
+// both. dbfile.URI sets secure_delete, so that the file does not keep the values in its free space either.
 
 // erased replaces what a proposal asked to write.
 const erased = `value = iif(value IS NULL, NULL, '"erased"'), patch = iif(patch IS NULL, NULL, '"erased"')`

@@ -15,13 +15,14 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 )
 
-// URI returns the SQLite URI of path with the given query string.
+// URI returns the SQLite URI of path with the given query string. Its connections erase what they delete or move.
+// SQLite keeps that setting per connection, and one writer without it leaves copies of Secrets in the file.
 func URI(path, query string) string {
 	escaped := (&url.URL{Path: path}).EscapedPath()
 	if strings.HasPrefix(escaped, "//") {
 		escaped = "//" + escaped // an empty authority, or SQLite would take the first directory for a host
 	}
-	return "file:" + escaped + "?" + query
+	return "file:" + escaped + "?_pragma=secure_delete(1)&" + query
 }
 
 // Access is what the caller of Source intends to do.
