@@ -124,9 +124,16 @@ func openDatabase(ctx context.Context, life *lifecycle, flags settings.Flags, lo
 
 // keepOutOfGit precedes the first key or object. A cluster that has them already must start even on a full disk.
 func keepOutOfGit(life *lifecycle, store *sqlstore.Store, dir string) error {
+	const exposed = "Git or Helm can pick up the cluster's keys and database"
+	life.onStop(func() error { // the user may have started a chart around dir meanwhile
+		if err := datadir.IgnoreInCharts(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			life.log.Warn(exposed, "error", err)
+		}
+		return nil
+	})
 	err := datadir.Ignore(dir)
 	if err != nil && store.Revision() > 1 {
-		life.log.Warn("Git can stage the cluster's keys and database", "error", err)
+		life.log.Warn(exposed, "error", err)
 		return nil
 	}
 	return err

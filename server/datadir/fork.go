@@ -75,6 +75,9 @@ func createDatabase(dir string, build func(path string) error) (err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
+	if err := IgnoreInCharts(filepath.Dir(path)); err != nil { // a killed command leaves its unfinished database
+		return err
+	}
 	err = writeAtomically(path, func(temporary string) error {
 		if err := build(temporary); err != nil {
 			return err

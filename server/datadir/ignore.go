@@ -1,6 +1,10 @@
 package datadir
 
-import "kuberow/internal/base/gitignore"
+import (
+	"errors"
+
+	"kuberow/internal/base/gitignore"
+)
 
 // privateFiles are the files of a data directory that can hold keys or Secrets, and its lock. The user may keep other
 // files there, so "*" would be wrong.
@@ -11,5 +15,7 @@ var privateFiles = []string{
 	"/.kuberow-*", // temporary files
 }
 
-// Ignore keeps Git from staging the cluster in dir, which must exist.
-func Ignore(dir string) error { return gitignore.Add(dir, privateFiles...) }
+// Ignore keeps Git from staging the cluster in dir, which must exist, and Helm from packaging it.
+func Ignore(dir string) error {
+	return errors.Join(gitignore.Add(dir, privateFiles...), IgnoreInCharts(dir))
+}

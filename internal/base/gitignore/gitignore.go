@@ -19,13 +19,14 @@ const heading = "# Added by kuberow: these files can hold keys and secrets."
 // Add appends the patterns that dir's .gitignore lacks, and creates the file if necessary. The directory may be the
 // user's too, so the patterns should match only kuberow's files.
 func Add(dir string, patterns ...string) error {
-	if err := appendMissing(filepath.Join(dir, File), patterns); err != nil {
+	if err := Append(filepath.Join(dir, File), patterns, 0o600); err != nil {
 		return fmt.Errorf("keep Git from staging private files: %w", err)
 	}
 	return nil
 }
 
-func appendMissing(path string, patterns []string) error {
+// Append adds the lines that an ignore file lacks. It creates a missing file with the permissions perm.
+func Append(path string, patterns []string, perm fs.FileMode) error {
 	// Git does not follow a link, and its target could be any file.
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return fmt.Errorf("%s is not a regular file; move it away", path)
@@ -43,7 +44,7 @@ func appendMissing(path string, patterns []string) error {
 	if len(old) > 0 { // its last line may lack a newline
 		text = "\n" + text
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, perm)
 	if err != nil {
 		return err
 	}
