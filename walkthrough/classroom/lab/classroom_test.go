@@ -166,7 +166,7 @@ func TestGradeDownload(t *testing.T) {
 func TestEditedLab(t *testing.T) {
 	folder := example(t)
 	dir := t.TempDir()
-	edit(t, folder, "lab.yaml", "podSimulation: full", "")
+	edit(t, folder, "lab.yaml", "podSimulation: full", "podSimulation: ready")
 	const logo = "\x89PNG\r\n heron"
 	write(t, filepath.Join(folder, "files", "img", "logo.png"), []byte(logo), nil)
 	check(t, begin(t, folder, "Zoë O'Neil 李", dir).Close())
@@ -174,7 +174,8 @@ func TestEditedLab(t *testing.T) {
 	check(t, os.Remove(filepath.Join(dir, "app.yaml")))
 	edit(t, dir, "img/logo.png", logo, "mine")
 
-	edit(t, folder, "lab.yaml", "[heron, otter, lynx, marten, falcon, beaver]", "[ibis]\npodSimulation: full")
+	edit(t, folder, "lab.yaml", "[heron, otter, lynx, marten, falcon, beaver]", "[ibis]")
+	edit(t, folder, "lab.yaml", "podSimulation: ready", "podSimulation: full")
 	d := begin(t, folder, "zoë o'neil 李", dir)
 	defer d.Close()
 	if readFile(t, dir, "app.yaml") != manifest || readFile(t, dir, "img/logo.png") != "mine" {

@@ -46,7 +46,7 @@ type spec struct {
 	Right   []string   `json:"right"`
 	Wrong   []wrong    `json:"wrong"`
 
-	PodSimulation string `json:"podSimulation"` // full or ready; empty means ready
+	PodSimulation string `json:"podSimulation"` // full or ready; empty means full
 	SystemPods    bool   `json:"systemPods"`
 	Nodes         int    `json:"nodes"` // 0 means three
 	Check         bool   `json:"check"` // students get the criteria that are not hidden, and grade.sql

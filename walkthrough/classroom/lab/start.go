@@ -120,21 +120,18 @@ func (l *Lab) Begin(ctx context.Context, student, dir string) (*play.Desk, error
 
 // openDesk starts the lab's cluster. An existing one keeps the pod simulation mode that it has stored.
 func (l *Lab) openDesk(ctx context.Context, student, dir string, existing bool) (*play.Desk, error) {
-	mode := cmp.Or(l.PodSimulation, server.SimulateReady)
-	if l.SystemPods {
-		mode = l.PodSimulation
-	}
+	mode := l.PodSimulation
 	if existing {
 		mode = ""
 	}
 	configure := func(c *server.Config) {
-		c.PodSimulation = mode
 		c.Nodes = cmp.Or(l.Nodes, c.Nodes)
 		c.Isolated = l.restricted
 		c.Images = l.imagesOf(student)
 	}
 	return play.Open(ctx, play.Options{
-		Dir: dir, Members: l.Members, SystemPods: l.SystemPods, Restricted: l.restricted, Config: configure,
+		Dir: dir, Members: l.Members, PodSimulation: mode, SystemPods: l.SystemPods, Restricted: l.restricted,
+		Config: configure,
 	})
 }
 

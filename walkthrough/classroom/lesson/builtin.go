@@ -46,12 +46,7 @@ func readBuiltIn(folder string) (*Lesson, error) {
 	if err != nil {
 		return nil, err
 	}
-	l, err := read(folder, files)
-	if err != nil {
-		return nil, err
-	}
-	l.builtIn = true
-	return l, nil
+	return read(folder, files)
 }
 
 // Find gives the lesson of a number.

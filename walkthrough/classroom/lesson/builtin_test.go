@@ -13,7 +13,7 @@ func TestBuiltInFindsEachLessonByItsFolder(t *testing.T) {
 	}
 	for _, want := range all {
 		got, err := BuiltIn(strconv.Itoa(want.Number))
-		if err != nil || got.Name != want.Name || !got.builtIn {
+		if err != nil || got.Name != want.Name {
 			t.Errorf("lesson %d is not read from %s: %v", want.Number, want.Name, err)
 		}
 	}

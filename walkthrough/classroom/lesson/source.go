@@ -36,7 +36,6 @@ type Lesson struct {
 	spec
 
 	answerStep int // the step that has answerMark, or 0
-	builtIn    bool
 
 	identity       string // of its setup, steps and checks; see computeIdentity
 	checksum       string // of its files, prose included
@@ -67,8 +66,8 @@ type command struct {
 
 // spec is lesson.yaml.
 type spec struct {
-	Version       int    `json:"version"` // of the format; 0 means 1
-	PodSimulation string `json:"podSimulation"`
+	Version       int    `json:"version"`       // of the format; 0 means 1
+	PodSimulation string `json:"podSimulation"` // as written, because the identity includes it
 	SystemPods    bool   `json:"systemPods"`
 
 	Members  int        `json:"members"` // of the cluster; 0 for a server that is alone

@@ -18,14 +18,10 @@ import (
 const clusterDir = ".kuberow"
 
 func (l *Lesson) options(dir string) play.Options {
-	mode := l.PodSimulation
-	if l.builtIn { // a student's mistake must fail as it would on kuberow serve
-		mode = server.SimulateFull
-	}
 	return play.Options{
-		Dir: dir, Members: l.Members, PodSimulation: mode, SystemPods: l.SystemPods, Restricted: l.restricted,
-		Confirm: l.confirm,
-		Config:  func(c *server.Config) { c.Isolated = l.isolated },
+		Dir: dir, Members: l.Members, PodSimulation: l.PodSimulation, SystemPods: l.SystemPods,
+		Restricted: l.restricted, Confirm: l.confirm,
+		Config: func(c *server.Config) { c.Isolated = l.isolated },
 	}
 }
 

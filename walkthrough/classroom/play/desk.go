@@ -27,7 +27,7 @@ type Options struct {
 
 	Members int // of the cluster, each with a file of its own (members.go); 0 for a server that is alone
 
-	PodSimulation string // full or ready; empty means ready, which exercises of earlier releases rely on
+	PodSimulation string // full or ready; empty means the stored mode, or full for a new cluster
 	SystemPods    bool   // as kuberow serve --system-pods; it implies full
 	Restricted    bool   // Type rejects commands that could run host programs or write outside Dir
 
@@ -91,6 +91,9 @@ func Open(ctx context.Context, o Options) (_ *Desk, err error) {
 	if err := datadir.ReportRescued(ctx, d.data(), os.Stderr); err != nil {
 		return nil, err
 	}
+	if _, err := os.Stat(filepath.Join(datadir.FirstDir(d.data()), "cluster.db")); errors.Is(err, os.ErrNotExist) {
+		o.PodSimulation = cmp.Or(o.PodSimulation, server.SimulateFull) // a cluster stores only a mode that is named
+	}
 	if err := d.start(ctx, &o); err != nil {
 		return nil, err
 	}
@@ -141,10 +144,8 @@ func startMember(ctx context.Context, o *Options, dir string, as settings.Member
 	config.KeepStopped = true
 	config.Exercise = true
 	config.Hosted = Hosted(ctx)
-	config.PodSimulation = cmp.Or(o.PodSimulation, server.SimulateReady)
-	if config.SystemPods = o.SystemPods; o.SystemPods {
-		config.PodSimulation = o.PodSimulation
-	}
+	config.PodSimulation = o.PodSimulation
+	config.SystemPods = o.SystemPods
 	var began int64
 	config.Usable = func(c *server.Cluster) { began = c.Store().Revision() }
 	if o.Config != nil {
