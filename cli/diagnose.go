@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
@@ -81,8 +82,9 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 	options.Logs = !needsCopy // logs have no history
 	report, err := diagnose.Run(ctx, db, options)
 	if errors.Is(err, diagnose.ErrNotFound) {
-		return errors.Join(warnOfAbsence(c, current, objectOf(args), cmp.Or(o.namespace, "default")),
-			fmt.Errorf("%s not found; check its name and namespace (-n)", objectOf(args)))
+		namespace := cmp.Or(o.namespace, "default")
+		return errors.Join(warnOfAbsence(c, current, objectOf(args), namespace), fmt.Errorf(
+			"%s %s; check its name and namespace (-n)", objectOf(args), absence(ctx, db, objectOf(args), namespace)))
 	}
 	if err != nil {
 		return err
@@ -109,9 +111,20 @@ func (o *diagnoseOptions) scope(ctx context.Context, db *sqlx.DB, args []string)
 	err := db.GetContext(ctx, &exists,
 		`SELECT ?1 = '' OR EXISTS (SELECT * FROM live WHERE key = '/registry/namespaces/' || ?1)`, o.namespace)
 	if err == nil && !exists {
-		err = fmt.Errorf("namespace %q not found", o.namespace)
+		err = fmt.Errorf("namespace %q %s", o.namespace, absence(ctx, db, "namespace/"+o.namespace, ""))
 	}
 	return diagnose.Options{Namespace: o.namespace}, err
+}
+
+// absence returns the words for a KIND/NAME that the database does not have.
+func absence(ctx context.Context, db *sqlx.DB, object, namespace string) string {
+	kind, _, _ := strings.Cut(object, "/")
+	r, kindErr := datadir.Kind(ctx, db, kind)
+	known, err := importgaps.Load(ctx, db, 0)
+	if kindErr == nil && err == nil && known.IsDumped(importgaps.Name(r.Group, r.Name), namespace) {
+		return "is not in the dump"
+	}
+	return "not found"
 }
 
 // beforeCauses returns the time just before each write that a finding names.

@@ -46,7 +46,8 @@ SELECT * FROM problem_columns
 
 UNION ALL
 SELECT 'missing-claim' AS rule, p.key, 'Pending' AS symptom,
-  printf('The volume %s needs persistentvolumeclaim/%s, which does not exist.', volume, source) AS cause,
+  printf('The volume %s needs persistentvolumeclaim/%s, which %s.', volume, source,
+    {{absent 'PersistentVolumeClaim'; p.namespace; 'scheduler'}}) AS cause,
   json_set(json_object(workload_key, template || '.' || v.field,
     printf('/registry/persistentvolumeclaims/%s/%s', p.namespace, source), '$.kind'),
     {{identity 'volume', volume, 'missing', 'persistentvolumeclaim/' || source}}) AS suspects,
@@ -96,14 +97,17 @@ SELECT 'provisioning' AS rule, c.key, c.json ->> '$.status.phase' AS symptom,
       EXISTS (SELECT * FROM live WHERE key = '/registry/csidrivers/' || provisioner.value)
         OR EXISTS (SELECT * FROM all_objects WHERE key GLOB '/registry/persistentvolumes/*'
           AND json ->> '$.metadata.annotations."pv.kubernetes.io/provisioned-by"' = provisioner.value),
-      'has been installed, but likely does not run.', 'is likely not installed.')
+      'has been installed, but likely does not run.',
+      iif({{complete 'CSIDriver.storage.k8s.io'; ''}}, 'is likely not installed.', 'has not responded.'))
   END AS cause,
   json_set('{}', {{identity 'phase', c.json ->> '$.status.phase'}}) AS suspects,
   'kubectl describe persistentvolumeclaim ' || name AS command
 FROM all_objects AS c, json_each(json_array((
   SELECT reason || ': ' || message FROM object_events
   WHERE uid = c.uid AND reason IN ('ProvisioningFailed', 'ExternalProvisioning', 'Provisioning')
-    AND message NOT GLOB 'storageclass* not found'
+    -- The rule above explains a missing class, unless an import may lack it or the volumes.
+    AND NOT (message GLOB 'storageclass* not found'
+      AND {{complete 'StorageClass.storage.k8s.io'; ''}} AND {{complete 'PersistentVolume'; ''}})
   ORDER BY reason = 'ExternalProvisioning', revision DESC))) AS event,
   json_each(json_array({{upto {{rest event.value; ' '''}}; ''''}})) AS provisioner
 WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND CASE c.json ->> '$.status.phase'

@@ -11,7 +11,7 @@ UNION ALL
 -- The kubelet's message proves the cause, even if the Secret is encrypted or an import lacks it.
 SELECT DISTINCT 'environment' AS rule, c.key, reason AS symptom,
   iif(message GLOB '* not found',
-    printf('%s needs %s/%s, which does not exist.', title, lower(source), source_name),
+    printf('%s needs %s/%s, which %s.', title, lower(source), source_name, {{absent source; c.namespace; 'kubelet'}}),
     printf('%s needs the key "%s" of %s/%s, which %s.', title, source_key, lower(source), source_name, coalesce((
       SELECT iif(count(k.key) BETWEEN 1 AND 8, 'has only ' || group_concat(json_quote(k.key), ', '), NULL)
       FROM all_objects AS o, json_each(o.json, '$.data') AS k

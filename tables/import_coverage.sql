@@ -3,7 +3,6 @@
 -- view: import_coverage
 
 -- import_coverage: one row per kind and namespace of an imported cluster, with whether all its objects were read.
--- Older imports did not record this. For them, the second SELECT lists the kinds of the imported objects.
 CREATE VIEW import_coverage AS
 SELECT
   c.value ->> '$.kind' AS kind, -- such as Deployment; a kind without a row was not read
@@ -13,15 +12,7 @@ SELECT
   c.value ->> '$.state' AS state, -- read, missing, forbidden, unreadable, incomplete or excluded
   c.value ->> '$.detail' AS detail -- the reason for that state; may be NULL
 FROM live AS l CROSS JOIN kv USING (id), json_each(kv.value) AS c, json_each(c.value, '$.namespaces') AS n
-WHERE l.key = '/kuberow/import/coverage'
-UNION ALL
-SELECT (SELECT value ->> '$.kind' FROM kv WHERE id = l.id) AS kind, api_group, resource,
-  iif(namespace = '', '*', namespace), 'read', 'assumed, because it has objects'
-FROM setting AS s CROSS JOIN live AS l CROSS JOIN request AS r ON r.id = l.create_request_id
-WHERE s.name = 'imported-from' AND NOT EXISTS (SELECT * FROM live WHERE key = '/kuberow/import/coverage')
-  AND r.agent GLOB '* (inferred)'
-GROUP BY api_group, resource, namespace
-HAVING kind IS NOT NULL;
+WHERE l.key = '/kuberow/import/coverage';
 
 -- known_scopes: one row per set of objects that is complete, so that an object's absence from it is a fact.
 CREATE VIEW known_scopes AS

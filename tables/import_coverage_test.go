@@ -40,8 +40,8 @@ func TestKnownScopes(t *testing.T) {
 	s.putKey("/kuberow/import/completed", "{}")
 	s.put(t, write{key: "/registry/secrets/shop/new", value: `{"kind":"Secret"}`})
 	s.expectMacros(t, map[string]int{
-		"{{known 'Pod'; 'shop'}}": 1, "{{known 'Pod'; 'other'}}": 0, "{{known 'Pod'; '*'}}": 0,
-		"{{known 'Pod'; NULL}}": 0, "{{known 'Secret'; 'shop'}}": 0, "{{knownowner node; 'shop'}}": 1,
+		"{{known 'Pod'; 'shop'}}": 0, "{{known 'Pod'; '*'}}": 0, "{{known 'Pod'; NULL}}": 0,
+		"{{known 'Secret'; 'shop'}}": 0, "{{knownowner node; 'shop'}}": 0,
 	})
 	s.expect(t, `SELECT change FROM history WHERE key GLOB '/registry/*' ORDER BY id`, "imported", "imported", "created")
 

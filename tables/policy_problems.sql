@@ -68,7 +68,7 @@ SELECT 'blocked-proxy' AS rule, b.key, 'requests time out' AS symptom,
   'kubectl describe networkpolicies' AS command
 FROM route_backends AS b
   CROSS JOIN policy_pods AS p ON p.key = (SELECT pod_key FROM service_samples WHERE key = service_key)
-WHERE ingress_policies IS NOT NULL AND NOT EXISTS (
+WHERE ingress_policies IS NOT NULL AND {{complete 'NetworkPolicy.networking.k8s.io'; p.namespace}} AND NOT EXISTS (
   SELECT * FROM json_each({{split ingress_policies}}) AS name
     CROSS JOIN policy_rules AS r ON r.key = printf('/registry/networkpolicies/%s/%s', p.namespace, name.value)
   WHERE direction = 'Ingress' AND r.rule AND (peer IS NULL OR peer GLOB '*namespaceSelector*' OR peer GLOB '*ipBlock*'))

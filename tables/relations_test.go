@@ -122,8 +122,6 @@ func (s *store) cells(t testing.TB, query string) (columns []string, table [][]s
 // A query for one key must not read the other objects.
 func TestRelationPlans(t *testing.T) {
 	s := openStore(t)
-	// known_scopes scans the objects once, and only in an import that did not record its kinds.
-	s.MustExec("DROP VIEW known_scopes; CREATE TABLE known_scopes AS SELECT '*' AS scope")
 	scan := regexp.MustCompile(`\b(SCAN (l|live|kv|label|node)|MATERIALIZE all_objects)\b`)
 	for _, view := range relationViews() {
 		query := "SELECT * FROM " + view + " WHERE key = '/registry/pods/a/b'"

@@ -20,6 +20,10 @@ var ruleMacros = map[string]macro{
 	"complete": {2, `EXISTS (SELECT * FROM json_each(json_array('*', %1 || '/*', %1 || '/' || %2)) AS s_
     WHERE s_.value IN known_scopes)`},
 
+	// {{absent KIND; NAMESPACE; COMPONENT}}: ends a sentence about an object that a component reported as missing.
+	// Unless the kind is complete, that report is all that is known.
+	"absent": {3, `iif({{complete %1; %2}}, 'does not exist', 'the ' || %3 || ' did not find')`},
+
 	// {{healthy POD}}: whether the pod's text shows that it runs, with no false condition and no restart. This takes a
 	// fraction of the time that parsing the JSON would. It may be 0 for a healthy pod.
 	"healthy": {1, `(%1 NOT GLOB '*False*' AND %1 GLOB '*Running","conditions*' AND %1 NOT GLOB '*State":{"terminated*')`},

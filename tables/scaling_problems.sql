@@ -10,7 +10,9 @@ UNION ALL
 -- New pods have no metrics for a minute or two.
 SELECT 'autoscaler' AS rule, c.key, 'cannot scale' AS symptom,
   CASE
-    WHEN reason = 'FailedGetScale' AND message LIKE '%not found%' THEN printf('Its target, %s/%s, does not exist.',
+    WHEN reason = 'FailedGetScale' AND message LIKE '%not found%' THEN printf(
+      iif({{knownowner target.value; c.namespace}}, 'Its target, %s/%s, does not exist.',
+        'Its controller did not find its target, %s/%s.'),
       lower(target.value ->> '$.kind'), target.value ->> '$.name')
     WHEN message LIKE '%missing request for%' THEN 'It measures usage as a percentage of the request, so each '
       || 'container of each pod that its target selects needs one. Its controller reports: ' || message

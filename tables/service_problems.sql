@@ -71,7 +71,8 @@ UNION ALL
 -- A target port with a name must be declared. One with a number only has to be where the program listens.
 SELECT 'target-port' AS rule, s.key, printf('port %d leads nowhere', p.port) AS symptom,
   iif(typeof(target_port) = 'text',
-    printf('The targetPort is "%s", but no port of the pods has that name.', target_port)
+    printf('The targetPort is "%s", but no port of the pods%s has that name.', target_port,
+      iif({{complete 'Pod'; s.namespace}}, '', ' in the dump'))
       || coalesce((SELECT ' They have ' || group_concat(json_quote(port_name), ', ') || '.' FROM container_ports
         WHERE key = sample.value AND port_name IS NOT NULL), ''),
     printf('The targetPort is %d, but the pods likely listen on %s.', target_port,

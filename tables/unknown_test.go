@@ -108,14 +108,6 @@ func TestConnectionsFromARedactedAddress(t *testing.T) {
 	}
 }
 
-// An older import has no record, and has keys that are not objects, such as those of allocated node ports.
-func TestOlderImportHasNoScopeWithoutAKind(t *testing.T) {
-	s, _ := openRelations(t)
-	s.put(t, write{key: "/registry/pods/other/30080", value: `{}`})
-	s.MustExec("INSERT INTO setting VALUES ('imported-from', 'dump.yaml'); UPDATE request SET agent = 'a (inferred)'")
-	s.expect(t, "SELECT printf('%d %d', count(*) > 0, count(*) - count(scope)) FROM known_scopes", "1 0")
-}
-
 // SQLite limits the tables of a statement, and labs use policy_connections several times in one query.
 func TestEightConnectionsFitOneQuery(t *testing.T) {
 	query := "SELECT 1"

@@ -42,7 +42,8 @@ SELECT 'admission' AS rule, w.key, iif(ready >= desired AND updated < desired, '
       THEN 'The namespace''s quotas, limits, accounts or labels have changed since the last attempt to create a '
         || rejected.value || '. The controller retries after a delay, so likely this error is out of date: ' || error.value
     WHEN error.value GLOB '*serviceaccount * not found' THEN printf(
-      'The pods need serviceaccount/%s, which does not exist.', w.json ->> (template || '.spec.serviceAccountName'))
+      'The pods need serviceaccount/%s, which %s.', w.json ->> (template || '.spec.serviceAccountName'),
+      {{absent 'ServiceAccount'; w.namespace; 'API server'}})
     WHEN error.value GLOB 'exceeded quota: *' THEN printf(
       'resourcequota/%s has no room for another %s. The %s needs %s, but %s is in use, and the limit is %s.',
       quota.value, rejected.value, rejected.value, {{upto {{rest error.value; 'requested: '}}; ', used'}},
@@ -184,8 +185,9 @@ SELECT 'job-failed' AS rule, o.key, 'Failed' AS symptom,
   CASE c.value ->> '$.reason'
     WHEN 'DeadlineExceeded' THEN printf('The Job did not finish within its activeDeadlineSeconds of %d.',
       o.json ->> '$.spec.activeDeadlineSeconds')
-    WHEN 'BackoffLimitExceeded' THEN printf('The Job failed more often than its backoffLimit of %d allows. '
-      || 'Its pods have been deleted', o.json ->> '$.spec.backoffLimit')
+    WHEN 'BackoffLimitExceeded' THEN printf('The Job failed more often than its backoffLimit of %d allows. ',
+        o.json ->> '$.spec.backoffLimit')
+      || iif({{complete 'Pod'; namespace}}, 'Its pods have been deleted', 'Its pods are not in the dump')
       || iif(o.json ->> '$.spec.template.spec.restartPolicy' = 'Never', '.', '; restartPolicy: Never would keep them.')
     ELSE 'The Job has failed: ' || (c.value ->> '$.message')
   END AS cause,
@@ -196,7 +198,7 @@ SELECT 'job-failed' AS rule, o.key, 'Failed' AS symptom,
 FROM unfinished_jobs AS j CROSS JOIN all_objects AS o USING (key), json_each(o.json, '$.status.conditions') AS c
 WHERE c.value ->> '$.type' = 'Failed' AND c.value ->> '$.status' = 'True' AND (
   c.value ->> '$.reason' <> 'BackoffLimitExceeded'
-  OR NOT EXISTS (SELECT * FROM owner WHERE uid = j.uid) AND {{complete 'Pod'; namespace}})
+  OR NOT EXISTS (SELECT * FROM owner WHERE uid = j.uid))
 
 UNION ALL
 -- API services and most custom resources have one of these conditions. They are also false during a normal start.

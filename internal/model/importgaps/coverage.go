@@ -38,7 +38,7 @@ const (
 	Missing    State = "missing" // nothing shows that the kind was listed
 	Forbidden  State = "forbidden"
 	Unreadable State = "unreadable"
-	Incomplete State = "incomplete" // some objects were skipped
+	Incomplete State = "incomplete" // some objects were skipped, or come from a hand-made dump
 	Excluded   State = "excluded"   // by the user
 )
 
@@ -48,7 +48,7 @@ func (s State) Reason() string {
 	case Missing:
 		return "no list in the input"
 	case Incomplete:
-		return "read only in part"
+		return "not known to be complete"
 	}
 	return string(s)
 }
@@ -102,10 +102,8 @@ func (r *Record) loadEntries(ctx context.Context, db sqlx.QueryerContext, revisi
 	}
 	var text []byte
 	err := sqlx.GetContext(ctx, db, &text, query, Key, revision)
-	if errors.Is(err, sql.ErrNoRows) { // older imports stored no record
-		err = sqlx.GetContext(ctx, db, &text, `SELECT json_group_array(json_object('group', api_group,
-			'resource', resource, 'kind', kind, 'state', state, 'namespaces', json_array(namespace)))
-			FROM import_coverage`)
+	if errors.Is(err, sql.ErrNoRows) { // older imports stored no record, so no kind is known to be complete
+		return nil
 	}
 	if err != nil {
 		return err
@@ -129,6 +127,12 @@ func (r *Record) State(resource, namespace string) State {
 		}
 	}
 	return state
+}
+
+// IsDumped reports whether the import has of a resource, in a namespace, only what its files happened to contain.
+func (r *Record) IsDumped(resource, namespace string) bool {
+	state := r.State(resource, namespace)
+	return state == Missing || state == Incomplete
 }
 
 // Lacks explains why objects of a resource may be absent from a namespace or from All, or returns "".

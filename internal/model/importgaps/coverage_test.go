@@ -16,7 +16,7 @@ func TestLacks(t *testing.T) {
 	for _, c := range []struct{ resource, namespace, want string }{
 		{"pods", "any", ""},
 		{"secrets", "shop", ""},
-		{"secrets", "cut", "secrets in namespace cut (read only in part)"},
+		{"secrets", "cut", "secrets in namespace cut (not known to be complete)"},
 		{"secrets", "other", "secrets in namespace other (forbidden)"},
 		{"secrets", All, "secrets outside namespace shop (forbidden)"},
 		{"jobs.batch", "shop", "jobs (no list in the input)"},

@@ -139,16 +139,16 @@ func TestDiagnoseIsQuietIfAnExportLacksKinds(t *testing.T) {
 	s := start(t)
 	s.run("kubectl create poddisruptionbudget web --selector=app=web --min-available=1")
 	must(t, s.advanceClock(t.Context()))
-	exports := map[string]string{}
+	exports := map[string][]string{}
 	kinds := strings.Fields(`pods deployments replicasets services endpointslices ingresses ingressclasses configmaps
 		secrets serviceaccounts roles rolebindings networkpolicies pvc pv storageclasses nodes namespaces events pdb`)
 	var all struct{ Items []json.RawMessage }
 	must(t, json.Unmarshal(s.export(kinds), &all))
 	for _, item := range all.Items {
 		kind, _ := refOf(item).split()
-		exports[kind] += "," + string(item)
+		exports[kind] = append(exports[kind], ","+string(item))
 	}
-	count := 2
+	count := 4
 	if thorough {
 		count = 60
 	}
@@ -159,8 +159,14 @@ func TestDiagnoseIsQuietIfAnExportLacksKinds(t *testing.T) {
 		for _, kind := range slices.Sorted(maps.Keys(exports)) {
 			if random.IntN(3) == 0 {
 				removed = append(removed, kind)
-			} else {
-				items += exports[kind]
+				continue
+			}
+			for i, item := range exports[kind] { // as if kubectl get had been given names
+				if seed%2 == 1 && random.IntN(3) == 0 {
+					removed = append(removed, fmt.Sprint(kind, " ", i))
+				} else {
+					items += item
+				}
 			}
 		}
 		dir := t.TempDir()

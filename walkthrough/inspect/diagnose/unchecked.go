@@ -28,6 +28,10 @@ func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]stri
 	if err != nil {
 		return nil, err
 	}
+	undumped, err := r.notInDump(ctx, namespace, o.Key, asked.Workload)
+	if err != nil {
+		return nil, err
+	}
 	programs, err := r.uncheckedPrograms(ctx, namespace, o.Key)
 	if err != nil {
 		return nil, err
@@ -40,7 +44,7 @@ func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]stri
 	if err != nil {
 		return nil, err
 	}
-	notes = append(notes, slices.Concat(kinds, programs, assumed, addresses)...)
+	notes = append(notes, slices.Concat(undumped, kinds, programs, assumed, addresses)...)
 	if r.networkError != nil {
 		notes = append(notes, "some connections, because the network model failed to "+r.networkError.Error())
 	}

@@ -13,6 +13,8 @@ import (
 
 const knownScopes = `SELECT scope FROM known_scopes ORDER BY 1`
 
+const pie = `{"apiVersion":"food.example/v1","kind":"Pie","metadata":{"namespace":"a","name":"p"}}`
+
 // bare returns an object of the core group that has only a name.
 func bare(kind, namespace, name string) string {
 	return fmt.Sprintf(`{"apiVersion":"v1","kind":%q,"metadata":{"namespace":%q,"name":%q}}`, kind, namespace, name)
@@ -32,49 +34,55 @@ func expectRows(t *testing.T, c *Copy, query, want string) {
 func TestWhatFilesProve(t *testing.T) {
 	podA := bare("Pod", "a", "p")
 	podB := bare("Pod", "b", "p")
+	namespaces := []string{bare("Namespace", "", "a"), bare("Namespace", "", "b")}
+	const podsOfA = "cluster-resources/pods/a.json"
 	const malformed = `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"b","name":"bad"},"spec":5}`
 	for _, c := range []struct {
 		name  string
 		files tree
 		want  string
 	}{
-		{"one namespace", tree{"f.json": listOf("", podA, bare("Node", "", "n"))}, "Node/*,Pod/a"},
-		{"all namespaces", tree{"f.json": listOf("", podA, bare("Secret", "b", "s"))}, "Pod/*,Secret/*"},
-		{"each namespace", tree{
-			"namespaces.json": listOf("Namespace", bare("Namespace", "", "a"), bare("Namespace", "", "b")),
-			"a.json":          listOf("", podA, bare("Secret", "a", "s")),
-			"b.json":          listOf("", podB),
-		}, "Namespace/*,Pod/*,Secret/a"},
-		{"an array", tree{"f.yaml": "- " + podA + "\n- " + podB}, "Pod/a,Pod/b"},
+		{"kubectl get", tree{"f.json": listOf("", podA, podB, bare("Node", "", "n"))}, ""},
+		{"kubectl get --raw", tree{"f.json": listOf("Pod", podA) + listOf("Node"), "a/pods.json": listOf("Pod", podA)}, ""},
+		{"folders like a bundle's", tree{
+			"namespaces/a/core/pods.yaml":              listOf("", podA),
+			"cluster-scoped-resources/core/nodes.yaml": listOf("", bare("Node", "", "n")),
+			"cluster-resources/pods.json":              listOf("Pod", podA),
+			"cluster-resources/secrets.json":           listOf("Secret"),
+		}, ""},
+		{"an array", tree{"f.yaml": "- " + podA + "\n- " + podB}, ""},
 		{"manifests", tree{"f.json": bare("Pod", "", "p") + bare("Namespace", "", "a")}, ""},
-		{"one object", tree{"f.json": podA}, ""},
-		{"objects beside lists", tree{
-			"f.json": podA + bare("Secret", "a", "s") + bare("Secret", "b", "s"),
-			"g.json": listOf("", podA, podB) + listOf("", bare("Secret", "a", "s")),
-		}, "Pod/*,Secret/a"},
-		{"a backup", tree{
-			"resources/pods/namespaces/a/p.json":                     podA,
-			"resources/pods/v1-preferredversion/namespaces/b/p.json": podB,
-			"resources/persistentvolumes/cluster/v.json":             bare("PersistentVolume", "", "v"),
-		}, "Pod/a,Pod/b"},
-		{"empty lists", tree{
-			"f.json":               podA + listOf("Secret") + listOf("") + listOf("Node"),
-			"dump/b/services.json": listOf("Service"),
-			"cluster-resources/network-policy/c.json":  "[]",
-			"namespaces/d/core/configmaps.yaml":        "apiVersion: v1\nitems: []\nkind: ConfigMapList\n",
-			"cluster-scoped-resources/core/pvs/v.json": bare("PersistentVolume", "", "v"),
-		}, "ConfigMap/d,NetworkPolicy.networking.k8s.io/c,Node/*,PersistentVolume/*,Service/b"},
-		{"a skipped object", tree{"f.json": listOf("", podA, podB, malformed, bare("Secret", "c", "s"))},
-			"Pod/a,Pod/c,Secret/*"},
-		{"a truncated list", tree{"f.json": strings.TrimSuffix(listOf("", podA, podB), "]}\n")}, ""},
-		{"a first page", tree{"f.json": `{"metadata":{"continue":"x"},` + listOf("Pod", podA)[1:]}, ""},
-		{"a warning", tree{"f.json": "Warning: old\n" + listOf("Pod", podA)}, "Pod/a"},
-		{"a lost file", tree{
+		{"a file per object", tree{
 			"resources/pods/namespaces/a/p.json":         podA,
 			"cluster-scoped-resources/core/nodes/n.json": bare("Node", "", "n"),
-			"b.json": `{"kind`,
-			"c.json": listOf("", bare("Secret", "a", "s")),
-		}, "Secret/a"},
+		}, ""},
+		{"a support bundle", tree{
+			"cluster-resources/namespaces.json":                           listOf("Namespace", namespaces...),
+			"cluster-resources/nodes.json":                                "[" + bare("Node", "", "n") + "]",
+			podsOfA:                                                       listOf("Pod", podA),
+			"cluster-resources/pods/b.json":                               listOf("Pod"),
+			"cluster-resources/services/a.json":                           listOf("Service", bare("Service", "a", "s")),
+			"cluster-resources/custom-resources/pies.food.example/a.json": "[" + pie + "]",
+		}, "Namespace/*,Node/*,Pie.food.example/a,Pod/*,Service/a"},
+		{"a bundle of some namespaces", tree{
+			"cluster-resources/namespaces.json": "[" + namespaces[0] + "]",
+			podsOfA:                             listOf("Pod", podA),
+		}, "Pod/a"},
+		{"a must-gather", tree{
+			"namespaces/a/core/pods.yaml":                          listOf("Pod", podA),
+			"namespaces/d/core/configmaps.yaml":                    "apiVersion: v1\nitems: []\nkind: ConfigMapList\n",
+			"cluster-scoped-resources/core/persistentvolumes.yaml": listOf("PersistentVolume"),
+		}, "ConfigMap/d,PersistentVolume/*,Pod/a"},
+		{"a dump beside a bundle", tree{
+			podsOfA: listOf("Pod", podA), "f.json": listOf("", podA, podB),
+			"cluster-resources/network-policy/c.json": "[]",
+		}, "NetworkPolicy.networking.k8s.io/c,Pod/a"},
+		{"a skipped object", tree{
+			podsOfA: listOf("Pod", podA), "cluster-resources/pods/b.json": listOf("Pod", podB, malformed),
+		}, "Pod/a"},
+		{"a truncated list", tree{podsOfA: strings.TrimSuffix(listOf("Pod", podA), "]}\n")}, ""},
+		{"a first page", tree{podsOfA: `{"metadata":{"continue":"x"},` + listOf("Pod", podA)[1:]}, ""},
+		{"a warning", tree{podsOfA: "Warning: old\n" + listOf("Pod", podA)}, "Pod/a"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			imported, _ := runImport(t, Options{Files: []string{c.files.dir(t)}})
@@ -84,8 +92,12 @@ func TestWhatFilesProve(t *testing.T) {
 }
 
 func TestReportAndForkKeepWhatIsUnknown(t *testing.T) {
-	imported, log := runImport(t, Options{Files: saved(t, listOf("", bare("Service", "a", "web")))})
-	contains(t, log, "endpointslices", "services outside namespace a (no list in the input)", "service_backends")
+	imported, log := runImport(t, Options{Files: []string{tree{
+		"cluster-resources/services/a.json": listOf("Service", bare("Service", "a", "web")),
+		"dump.json":                         listOf("", bare("Pod", "a", "p")),
+	}.dir(t)}})
+	contains(t, log, "pods (not known to be complete)", "endpointslices", "services outside namespace a (no list in the input)",
+		"service_backends")
 	expectRows(t, imported, `SELECT change FROM history WHERE object = 'services/a/web'`, "imported")
 	_, views := new(importgaps.Record{Imported: true}).Summary()
 	for _, view := range views {
@@ -98,14 +110,17 @@ func TestReportAndForkKeepWhatIsUnknown(t *testing.T) {
 }
 
 func TestFilteredFiles(t *testing.T) {
-	const pie = `{"apiVersion":"food.example/v1","kind":"Pie","metadata":{"namespace":"a","name":"p"}}`
-	files := saved(t, listOf("", pie, bare("Node", "", "n"), bare("ConfigMap", "a", "kube-root-ca.crt"),
-		bare("Pod", "a", "p"), bare("Pod", "b", "p")))
+	files := []string{tree{
+		"dump.json":                     listOf("", pie, bare("ConfigMap", "a", "c")),
+		"cluster-resources/nodes.json":  listOf("Node", bare("Node", "", "n")),
+		"cluster-resources/pods/a.json": listOf("Pod", bare("Pod", "a", "p")),
+		"cluster-resources/pods/b.json": listOf("Pod", bare("Pod", "b", "p")),
+	}.dir(t)}
 	filter := Filter{Namespaces: []string{"a", "typo"}, Exclude: []string{"cm", "pies.food.example"}}
 	imported, log := runImport(t, Options{Files: files, Filter: filter})
 	contains(t, log, "but not found:\n  typo")
 	expectRows(t, imported, `SELECT kind || namespace FROM all_objects ORDER BY 1`, "Namespace,Node,Poda")
-	expectRows(t, imported, knownScopes, "Node/*,Pod/a,Pod/typo")
+	expectRows(t, imported, knownScopes, "Node/*,Pod/a")
 	expectRows(t, imported, `SELECT resource || namespace || state FROM import_coverage
 		WHERE kind IN ('ConfigMap', 'Pie') ORDER BY 1`, "configmaps*excluded,pies*excluded")
 

@@ -85,7 +85,7 @@ func (r *fileReader) addStored(f archive.File, key string, value []byte) error {
 		return err
 	}
 	r.stores[key] = f.Path
-	r.ledger.single[r.scopeOf(o)] = true
+	r.ledger.present[r.scopeOf(o)] = true
 	return r.add(f, o)
 }
 

@@ -93,17 +93,12 @@ func (r *fileReader) skip(problem error) { r.report.add(damaged, problem.Error()
 
 // skipFile reports a file that was left out, or could not be read to its end.
 func (r *fileReader) skipFile(file archive.Entry, reason error) {
-	// readText has accounted for the errors of its parser.
-	fromParser := strings.HasPrefix(reason.Error(), file.Path+": ")
-	if !fromParser && !errors.Is(reason, archive.ErrHidden) && !errors.Is(reason, archive.ErrNotRegular) {
-		r.ledger.damaged = true
-	}
 	switch {
 	case errors.Is(reason, archive.ErrHidden), errors.Is(reason, archive.ErrNotRegular):
 		r.report.add(otherFiles, file.Path)
 	case errors.Is(reason, archive.ErrUnsupported), errors.Is(reason, archive.ErrPassword):
 		r.skip(fmt.Errorf("%s: %w; unpack it first", file.Path, reason))
-	case fromParser:
+	case strings.HasPrefix(reason.Error(), file.Path+": "): // from the parser
 		r.skip(reason)
 	default:
 		r.skip(fmt.Errorf("%s: %w", file.Path, reason))

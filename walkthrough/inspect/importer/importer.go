@@ -147,9 +147,6 @@ func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) 
 	if err := w.storeLogs(ctx, objects); err != nil {
 		return err
 	}
-	if err := w.checkClaims(ctx); err != nil {
-		return err
-	}
 	return w.finish(ctx)
 }
 

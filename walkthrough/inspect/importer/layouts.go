@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/walkthrough/inspect/importer/dump"
 )
 
 // Support bundles, must-gathers and Velero backups are trees of JSON and YAML files. These patterns cover what only a
@@ -18,15 +20,10 @@ var (
 	mustGatherLog = regexp.MustCompile(
 		`(?:^|/)namespaces/([^/]+)/pods/([^/]+)/[^/]+/([^/]+)/logs/(?:current|(previous))(?:\.insecure)?\.log$`)
 
-	// These files hold the list of one namespace, in a support bundle, a must-gather and a cluster-info dump.
-	namespaceLists = []*regexp.Regexp{
-		regexp.MustCompile(`(?:^|/)cluster-resources/(?:custom-resources/[^/]+|[a-z-]+)/([a-z0-9-]+)\.(?:json|yaml)$`),
-		regexp.MustCompile(`(?:^|/)namespaces/([a-z0-9-]+)/[^/]+/[a-z]+\.yaml$`),
-		regexp.MustCompile(`(?:^|/)([a-z0-9-]+)/` +
-			`(?:events|replication-controllers|services|daemonsets|deployments|replicasets|pods)\.(?:json|yaml)$`),
-	}
-
-	veleroNamespaced = regexp.MustCompile(`(?:^|/)resources/[^/]+/(?:[^/]+/)?namespaces/[^/]+/[^/]+\.json$`)
+	// These files hold the list of one namespace, or of a cluster-scoped kind.
+	bundleScope = regexp.MustCompile(
+		`(?:^|/)cluster-resources/(?:custom-resources/[^/]+?|[a-z-]+)(?:/([a-z0-9-]+))?\.(?:json|yaml)$`)
+	mustGatherScope = regexp.MustCompile(`(?:^|/)(?:namespaces/([a-z0-9-]+)|cluster-scoped-resources)/[^/]+/[a-z]+\.yaml$`)
 
 	// Velero marks the directory of the preferred version with a suffix.
 	veleroOtherVersion = regexp.MustCompile(
@@ -52,20 +49,17 @@ func itemTypeAt(path string) schema.GroupVersionKind {
 	return schema.GroupVersionKind{}
 }
 
-// namespaceAt returns the namespace whose list a file holds, or "" if its path does not tell.
-func namespaceAt(path string) string {
-	for _, pattern := range namespaceLists {
-		if match := pattern.FindStringSubmatch(path); match != nil {
-			return match[1]
-		}
+// collectedAt reports whether the collector of a bundle wrote a list, and for which namespace.
+func collectedAt(path string, l dump.List) (namespace string, ok bool) {
+	match := bundleScope.FindStringSubmatch(path)
+	if match == nil && l.ItemType.Kind != "" { // a user's folders can have these names, but kubectl get states no type
+		match = mustGatherScope.FindStringSubmatch(path)
 	}
-	return ""
-}
-
-// hasAllOfItsKind recognizes the directories that have one file for each object of a kind. Of cluster-scoped objects,
-// a Velero backup has only those that belong to the application.
-func hasAllOfItsKind(path string) bool {
-	return strings.Contains("/"+path, "/cluster-scoped-resources/") || veleroNamespaced.MatchString(path)
+	// Troubleshoot writes an array of the namespaces to which it was limited.
+	if match == nil || l.Bare && l.ItemType.Kind == "Namespace" {
+		return "", false
+	}
+	return match[1], true
 }
 
 // logAt reports whether a file is a container's log, and whose.

@@ -32,6 +32,7 @@ type finding struct {
 var (
 	wasRead     = finding{state: importgaps.Read}
 	wasExcluded = finding{state: importgaps.Excluded}
+	wasDumped   = finding{importgaps.Incomplete, "the files do not show how these objects were selected"}
 )
 
 // ledger collects evidence of which objects the copy has completely. The scope of a custom resource is known only
@@ -39,21 +40,15 @@ var (
 type ledger struct {
 	mu       sync.Mutex
 	listed   map[scope]finding // the results of lists
-	single   map[scope]bool    // has objects that were not in a list
-	filed    map[scope]bool    // has a directory with a file for each of its objects
+	present  map[scope]bool    // has objects in the files
 	skipped  map[scope]string  // has lost objects, and why
-	damaged  bool              // a file was lost, which may have held a single object of any kind
 	snapshot bool              // the input has all keys of a store
 	lostKeys []string          // of that store
 	changed  bool              // since the last call of takeChange
-
-	claimFiles []listFile // list PersistentVolumeClaims
 }
 
 func newLedger() *ledger {
-	return &ledger{
-		listed: map[scope]finding{}, single: map[scope]bool{}, filed: map[scope]bool{}, skipped: map[scope]string{},
-	}
+	return &ledger{listed: map[scope]finding{}, present: map[scope]bool{}, skipped: map[scope]string{}}
 }
 
 // set records the result of a list. That of all namespaces replaces the earlier results for the kind.
@@ -171,11 +166,11 @@ func (l *ledger) findings(registry *kinds.Registry) map[schema.GroupKind]finding
 		rows, namespace := locate(s)
 		rows[namespace] = f
 	}
-	for s := range l.single {
+	for s := range l.present {
 		rows, namespace := locate(s)
-		isRead := rows[namespace].state == importgaps.Read || rows[importgaps.All].state == importgaps.Read
-		if !isRead || l.snapshot {
-			rows[namespace] = l.ofSingleObjects(s)
+		if rows[namespace] != wasRead && rows[importgaps.All] != wasExcluded {
+			rows[namespace] = wasDumped
+			rows[importgaps.All] = wasDumped
 		}
 	}
 	for kind, rows := range byKind {
@@ -205,18 +200,6 @@ func normalized(registry *kinds.Registry, s scope) scope {
 	}
 	s.namespace = cmp.Or(s.namespace, importgaps.All)
 	return s
-}
-
-// ofSingleObjects judges a scope that is in no list. A manifest, or the output of kubectl get KIND NAME, says nothing
-// about the other objects of its kind.
-func (l *ledger) ofSingleObjects(s scope) finding {
-	switch {
-	case !l.filed[s]:
-		return finding{importgaps.Incomplete, "the files have single objects, but no list"}
-	case l.damaged:
-		return finding{importgaps.Incomplete, "a damaged file may have held more objects"}
-	}
-	return finding{importgaps.Read, "assumed, because it has a directory of objects"}
 }
 
 // ofSnapshot judges a resource in a complete store.

@@ -172,7 +172,7 @@ func TestRetentionByAgeAndHeartbeats(t *testing.T) {
 	c.await(values, "3,4")
 	known, err := importgaps.Load(t.Context(), c.Database(), 0)
 	must(t, err)
-	if state := known.State("configmaps", "default"); state != importgaps.Read {
+	if state := known.State("configmaps", "default"); state != importgaps.Incomplete {
 		t.Errorf("after compaction, ConfigMaps are %s", state)
 	}
 }

@@ -48,7 +48,7 @@ private line
 	text := b.ask(`document.body.innerText`)
 	for _, want := range []string{
 		"as of 2021-03-04 05:20 UTC", "kube-system", "CrashLoopBackOff", " 20m",
-		"It may lack nodes, pods, deployments", "The import may lack pods (no list in the input)",
+		"It may lack nodes, pods, deployments", "The import may lack pods (not known to be complete)",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("missing %q in:\n%s", want, text)

@@ -44,7 +44,7 @@ func (p *Page) version(ctx context.Context, req *http.Request) (any, error) {
 		text := fmt.Sprintf("row %d does not exist or has been compacted; select the object in the table", id)
 		return nil, &problem{http.StatusNotFound, text}
 	case v.Written == 0 && v.ID == 0:
-		return nil, &problem{http.StatusNotFound, "the object does not exist at this revision"}
+		return nil, &problem{http.StatusNotFound, "the database does not have the object at this revision"}
 	}
 	return v, nil
 }

@@ -37,7 +37,6 @@ type Metadata struct {
 	Namespace       string                  `json:"namespace"`
 	UID             types.UID               `json:"uid"`
 	ResourceVersion string                  `json:"resourceVersion"`
-	Labels          map[string]string       `json:"labels"`
 	OwnerReferences []metav1.OwnerReference `json:"ownerReferences"`
 	Continue        string                  `json:"continue"` // of a list
 }
