@@ -81,7 +81,8 @@ func (r *reader) notInDump(ctx context.Context, namespace, key, workload string)
 	}
 	notes = slices.Concat(notes, ofAbsentKinds)
 	if more := len(notes) - maxUndumped; more > 0 {
-		notes = append(notes[:maxUndumped], fmt.Sprintf("%d more that are not in the dump; name an object to see its own", more))
+		rest := fmt.Sprintf("%d more that are not in the dump; diagnose one object to see those that it names", more)
+		notes = append(notes[:maxUndumped], rest)
 	}
 	return notes, nil
 }

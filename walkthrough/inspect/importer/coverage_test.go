@@ -96,8 +96,8 @@ func TestReportAndForkKeepWhatIsUnknown(t *testing.T) {
 		"cluster-resources/services/a.json": listOf("Service", bare("Service", "a", "web")),
 		"dump.json":                         listOf("", bare("Pod", "a", "p")),
 	}.dir(t)}})
-	contains(t, log, "pods (not known to be complete)", "endpointslices", "services outside namespace a (no list in the input)",
-		"service_backends")
+	contains(t, log, "pods (not known to be complete)", "endpointslices", "service_backends",
+		"services outside namespace a (no list in the input)")
 	expectRows(t, imported, `SELECT change FROM history WHERE object = 'services/a/web'`, "imported")
 	_, views := new(importgaps.Record{Imported: true}).Summary()
 	for _, view := range views {
