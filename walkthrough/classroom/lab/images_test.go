@@ -102,3 +102,22 @@ func TestNodesAndExitCodesSurvivePackAndResume(t *testing.T) {
 	_, err = readDescribingLab("nodes: 51")
 	expectText(t, "too many nodes", err, "nodes must be between 1 and 50")
 }
+
+func TestStudentsCannotDescribeImages(t *testing.T) {
+	l, err := readDescribingLab(describingLab)
+	must(t, err)
+	d, err := l.Begin(t.Context(), "ada", t.TempDir())
+	must(t, err)
+	defer func() { must(t, d.Close()) }()
+	output, exit, err := d.Type(t.Context(), "kuberow image shop --task-exit-code=0")
+	if err != nil || exit == 0 || !strings.Contains(output, "only its author") {
+		t.Errorf("got %q, the status %d and %v", output, exit, err)
+	}
+	must(t, typeLine(t.Context(), d, "kubectl create job migrate --image=shop"))
+	const reason = "jsonpath={.status.containerStatuses[0].state.waiting.reason}=NotSimulated"
+	must(t, typeLine(t.Context(), d, "kubectl wait pod -l job-name=migrate --timeout=3m --for="+reason))
+	output, _, err = d.Type(t.Context(), "kubectl describe pod -l job-name=migrate")
+	if err != nil || !strings.Contains(output, "The lab does not describe") || strings.Contains(output, "kuberow image") {
+		t.Errorf("got %q, %v", output, err)
+	}
+}

@@ -128,6 +128,7 @@ func (l *Lab) openDesk(ctx context.Context, student, dir string, existing bool) 
 		c.Nodes = cmp.Or(l.Nodes, c.Nodes)
 		c.Isolated = l.restricted
 		c.Images = l.imagesOf(student)
+		c.Graded = true
 	}
 	return play.Open(ctx, play.Options{
 		Dir: dir, Members: l.Members, PodSimulation: mode, SystemPods: l.SystemPods, Restricted: l.restricted,
