@@ -9,6 +9,7 @@ import (
 	"math"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/jmoiron/sqlx"
@@ -85,6 +86,22 @@ func (c *Copy) hideCopies(o *object) {
 		}
 		return c.standIns.of(value, o.uid, unpaired)
 	}))
+	c.replaceJSON(o, c.secrets.known.CopiesInMessages(o.json, o.gvk.Kind == "Event"))
+}
+
+// hideCopiesInLog takes a stored log, and leaves the time at the start of each line alone.
+func (c *Copy) hideCopiesInLog(name string, log []byte) (hidden []byte) {
+	c.secrets.mu.RLock()
+	defer c.secrets.mu.RUnlock()
+	if c.secrets.known.CopiesInText(string(log)) == string(log) {
+		return log
+	}
+	c.report.add(secretsInLogs, name)
+	for line := range strings.Lines(string(log)) {
+		stamp, _, _ := strings.Cut(line, " ")
+		hidden = append(hidden, stamp+c.secrets.known.CopiesInText(line[len(stamp):])...)
+	}
+	return hidden
 }
 
 // relearnSecrets reads the Secrets before a recording continues, because its watchers list in no particular order.

@@ -29,6 +29,27 @@ func TestCopiesOfSecretsInADump(t *testing.T) {
 	contains(t, report, "Pod b")
 }
 
+func TestCopiesOfSecretsInMessagesAndLogs(t *testing.T) {
+	dir := tree{
+		"all.yaml": `---
+{apiVersion: v1, kind: Pod, metadata: {name: b, namespace: shop}, spec: {containers: [{name: c, image: shop}]},
+  status: {containerStatuses: [{name: c, state: {terminated: {exitCode: 1, message: "bad key Quince7"}}}]}}
+---
+{apiVersion: v1, kind: Event, metadata: {name: e, namespace: shop}, message: "probe failed: UXVpbmNlNw==",
+  involvedObject: {kind: Pod, name: b, namespace: shop}}
+---
+{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: shop}, stringData: {a: Quince7, b: "2024"}}
+`,
+		"namespaces/shop/pods/b/c/c/logs/current.log": "2024-01-02T03:00:00Z using Quince7\n",
+	}.dir(t)
+	imported, _ := runImport(t, Options{Files: []string{dir}, Logs: true})
+	stored := rows(t, imported, `SELECT value FROM kv UNION ALL SELECT log FROM container_log`)
+	contains(t, stored, "bad key (hidden)", "probe failed: (hidden)", "2024-01-02T03:00:00Z using (hidden)\n")
+	if strings.Contains(stored, "Quince") {
+		t.Error("the copy has a Secret's value")
+	}
+}
+
 func TestCopiesOfSecretsAcrossAStop(t *testing.T) {
 	const (
 		values = `SELECT concat_ws(' ', value ->> '$.data.a', value ->> '$.data.host', value ->> '$.data.password')

@@ -28,7 +28,7 @@ const (
 	// inspectedLogBytes is more than is kept, so that a Secret is recognized even if its beginning is cut off.
 	inspectedLogBytes = 2 * podstore.MaxLogBytes
 
-	secretsInLogs = "Secrets hidden in logs; --include-secret-values keeps them"
+	secretsInLogs = "Some values replaced in logs, but other passwords may remain; --include-secret-values keeps all"
 )
 
 // spooledLog is the end of a container's log, in the format of the table container_log.
@@ -162,7 +162,8 @@ func (w *writer) storeLogs(ctx context.Context, from *spool) error {
 			w.report.add("Skipped, logs of pods that are not in the input", name)
 			continue
 		}
-		if row.Log = lastLines(row.Log, limit); log.cut || len(row.Log) < log.length {
+		whole := w.hideCopiesInLog(name, row.Log)
+		if row.Log = lastLines(whole, limit); log.cut || len(row.Log) < len(whole) {
 			w.report.add(fmt.Sprintf("Logs cut to their last %d KiB", limit>>10), name)
 		}
 		rows = append(rows, row)

@@ -77,6 +77,17 @@ func isLoginURL(text string) bool {
 	return !strings.ContainsAny(text, " \n\"?") && urlPassword().MatchString(text) && CredentialsInText(text, Hide) != text
 }
 
+// CopiesInText hides the values that were added with AddSecret.
+func (k *Known) CopiesInText(text string) string {
+	if copies := k.copiesIn(text); copies != nil {
+		return Replacer(Hide).inText(text, copies)
+	}
+	return text
+}
+
+// IsPlainWord reports whether a value is a short word or number, such as debug or 8080.
+func IsPlainWord(value string) bool { return plainWord().MatchString(value) }
+
 // copiesIn returns the places of known values, in order.
 func (k *Known) copiesIn(text string) (found []span) {
 	if !k.HasCopies() {

@@ -32,6 +32,14 @@ func (k *Known) Messages(value []byte) []byte {
 	return rewriteMessages(value, isEvent(value), func(_, text string) string { return k.Message(text) })
 }
 
+// CopiesInMessages is like Messages, for the values that were added with AddSecret.
+func (k *Known) CopiesInMessages(value []byte, inEvent bool) []byte {
+	if !inEvent && !bytes.Contains(value, []byte(`"status"`)) {
+		return value
+	}
+	return rewriteMessages(value, inEvent, func(_, text string) string { return k.CopiesInText(text) })
+}
+
 func isEvent(stored []byte) bool { return bytes.HasPrefix(stored, []byte(`{"kind":"Event"`)) }
 
 // rewriteMessages replaces each free text. A field is a path without the positions in lists.
