@@ -100,3 +100,28 @@ func TestASubmissionHidesCopiesOfOnlyTheStudentsOwnValues(t *testing.T) {
 		t.Errorf("got %+v", handins[0])
 	}
 }
+
+// The reference is the same work without the Secret.
+func TestAWordInASecretChangesNoVerdictOnASetting(t *testing.T) {
+	l := labOf(t, "", "", `
+		WITH c (mode) AS (SELECT json ->> '$.data.MODE' FROM all_objects WHERE kind = 'ConfigMap' AND name = 'new')
+		SELECT 'equal' AS criterion, 1 AS points, mode = 'tulip' AS passed FROM c
+		UNION ALL SELECT 'unequal', 1, mode <> 'tulip' FROM c`)
+	d, err := l.Begin(t.Context(), "ada", "")
+	must(t, err)
+	defer d.Close()
+	var files [][]byte
+	for _, kind := range []string{"configmap", "secret generic"} {
+		must(t, typeLine(t.Context(), d, "kubectl create "+kind+" new --from-literal=MODE=tulip"))
+		var file bytes.Buffer
+		must(t, submission.Write(t.Context(), d.Databases(), &file, "task"))
+		files = append(files, file.Bytes())
+	}
+	handins, err := l.GradeEach(t.Context(), files, 5*time.Minute)
+	must(t, err)
+	for _, h := range handins {
+		if r := h.Results; len(r) != 2 || r[0].status()[0] != 'p' || r[1].status()[0] != 'f' {
+			t.Errorf("got %+v", h)
+		}
+	}
+}

@@ -55,13 +55,14 @@ func readKnown(ctx context.Context, db sqlx.QueryerContext, given []string) (h h
 }
 
 // copies hides the known values in a stored object, and no other password. It leaves the data of a Secret alone.
+// A plain word stays too: a query that rules out a setting such as debug would otherwise pass.
 func (h hider) copies(key string, value []byte) []byte {
 	if !h.HasCopies() {
 		return value
 	}
 	replace := func(_, text string) string {
 		hidden := h.Text(text)
-		if hidden == text || h.isInSetup(text) {
+		if hidden == text || h.isInSetup(text) || redact.IsPlainWord(text) {
 			return text
 		}
 		return hidden
