@@ -92,6 +92,9 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 	if err := warnOfGaps(c, current, append(periods, beforeCauses(report)...)...); err != nil {
 		return err
 	}
+	if c.Flags().Changed("data-dir") {
+		nameDataDir(report, o.dir)
+	}
 	if err := o.print(c.OutOrStdout(), report); err != nil {
 		return err
 	}
@@ -99,6 +102,17 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 		return ExitStatus(1)
 	}
 	return nil
+}
+
+// nameDataDir keeps a pasted command that changes a cluster from reaching another one.
+func nameDataDir(report *diagnose.Report, dir string) {
+	for _, f := range report.Findings {
+		for _, d := range f.Details {
+			if d.Topic == "Run" {
+				d.Lines[0] += " --data-dir " + screen.QuotePath(dir)
+			}
+		}
+	}
 }
 
 // scope rejects a misspelled namespace, which would otherwise look healthy.

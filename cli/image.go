@@ -28,7 +28,8 @@ simulator can run keeps its own exit code.
 
 NAME matches the image in any registry, and every tag unless it has one. A * in
 it matches any text. Repeating the command changes only the flags that you pass.
-Without NAME, it prints all descriptions, in the syntax of a lab's images.`
+Without NAME, it prints all descriptions, in the syntax of a lab's images.
+The server must be running.`
 
 const imageExample = `  kuberow image postgres --task-exit-code=0
   kuberow image team/shop --ports=8080 --paths='{/healthz: {body: ok}}'
@@ -118,6 +119,7 @@ func (o *imageOptions) edit(text, name string) (string, error) {
 		all = all.With(imagemodel.Description{Name: name})
 		i = all.Index(name)
 	}
+	all[i].Name = name // it may differ in the registry
 	if err := o.apply(&all[i]); err != nil {
 		return "", err
 	}

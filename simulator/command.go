@@ -96,6 +96,10 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		c.input = newInput(r.kernel, &command, spec.TTY)
 	}
 	_, err := c.processes.Start(command)
+	if err != nil && len(config.Command) > 0 && c.isMadeUp(config.Command[0]) { // the real /srv may be a program
+		c.fallBack("the program " + config.Command[0])
+		return nil
+	}
 	if err != nil && c.trivial && r.config.KeepReady { // in this mode, such a command works in any image
 		c.image = images.Lookup("")
 		c.create(config)

@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"path"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -57,18 +58,29 @@ func (c *container) guessedSettings(config kubelet.ContainerConfig) (names []str
 // maxMissing bounds the paths that a container remembers. Past it, the result counts as unknown.
 const maxMissing = 1000
 
-// watchMissingFiles notes the files that a script looks for in an unknown image. The real one may have them, so a test
+// watchMissingFiles notes the files that a script looks for or lists in an unknown image. The real one may have them, so a test
 // such as [ -x /app/migrate ] decides nothing. Images leave /tmp empty.
 func (c *container) watchMissingFiles() {
 	c.missing = nil
 	if c.image.Known || !c.needsVerdict() {
 		return
 	}
-	c.processes.FS.OnMissing = func(name string) {
+	note := func(name string) {
 		if len(c.missing) < maxMissing && !vfs.Within(name, "/tmp") && !slices.Contains(c.missing, name) {
 			c.missing = append(c.missing, name)
 		}
 	}
+	c.processes.FS.OnMissing = note
+	c.processes.FS.OnList = func(dir string) {
+		if c.isMadeUp(dir) {
+			note(path.Join(dir, "*"))
+		}
+	}
+}
+
+// isMadeUp reports whether an absolute path is among the files with which the simulator fills an unknown image.
+func (c *container) isMadeUp(name string) bool {
+	return !c.image.Known && path.IsAbs(name) && c.image.Files.Has(path.Clean("."+name))
 }
 
 // lacksImageFiles reports whether the script has looked for such a file, and has not created it since.

@@ -21,6 +21,11 @@ func TestJobNeverSucceedsByAssumption(t *testing.T) {
 		"program":    "image: python, command: [python, -c, 'raise SystemExit(1)']",
 		"subcommand": "image: shop, args: [test, all]",
 		"script":     shell("sleep 5; fdisk; exit 1"),
+		"listing":    "image: shop, " + shell(`[ -z "$(ls /opt)" ]`),
+		"search":     "image: shop, " + shell(`find / -name "*.sql" | grep -q .`),
+		"pattern":    "image: shop, " + shell(`test -e /etc/*.cfg`),
+		"directory":  "image: shop, command: [/srv]",
+		"Redis":      "image: redis, " + shell("redis-server & sleep 2; redis-cli lpush a b"),
 		"probe":      "command: [fdisk], livenessProbe: {tcpSocket: {port: 80}}",
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -17,6 +17,10 @@ const (
 	entryCost = 64
 )
 
+// unknownCommand starts the reply to a command that is not simulated. Clients recognize it, and then do without HELLO,
+// for example.
+const unknownCommand = "ERR unknown command"
+
 // execute runs a command, whose name is in lower case, and returns its reply.
 func (s *server) execute(name string, args []string) any {
 	is := func(command string, arguments int) bool { return name == command && len(args) == arguments }
@@ -59,8 +63,7 @@ func (s *server) execute(name string, args []string) any {
 			return pairs
 		}
 	}
-	// Clients recognize the first words, and then do without HELLO, for example.
-	return failure(fmt.Sprintf("ERR unknown command '%.64s': kuberow: it is not simulated, or not with these "+
+	return failure(fmt.Sprintf(unknownCommand+" '%.64s': kuberow: it is not simulated, or not with these "+
 		"arguments; try PING, GET, SET, DEL, EXISTS, INCR, KEYS, SAVE or CONFIG GET", name))
 }
 

@@ -203,6 +203,9 @@ func (s *server) serve(conn *network.Conn) {
 			authenticated = authenticated || reply == ok
 		case authenticated:
 			reply = s.execute(name, args[1:])
+			if text, _ := reply.(failure); strings.HasPrefix(string(text), unknownCommand) {
+				conn.Assume("this use of the Redis command " + name)
+			}
 		}
 		if s.changes != changes {
 			s.MemoryChanged()

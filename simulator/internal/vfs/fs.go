@@ -46,6 +46,8 @@ type FS struct {
 	// OnMissing, if set, gets the first missing element of a path that a program looked for in the root volume.
 	// A search for a program does not count.
 	OnMissing func(name string)
+	// OnList, if set, gets each directory of the root volume that a program has listed.
+	OnList func(name string)
 
 	now    func() time.Time
 	mounts []Mount // sorted by path, so a mount follows those that contain it
@@ -373,6 +375,9 @@ func (f *FS) ReadDir(name string) ([]Info, error) {
 	}
 	if err := f.check(at, MayRead); err != nil {
 		return nil, err
+	}
+	if f.OnList != nil && at.mount == &f.mounts[0] {
+		f.OnList(at.path)
 	}
 	var list []Info
 	for _, child := range f.names(at) {
