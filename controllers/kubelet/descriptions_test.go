@@ -111,9 +111,11 @@ func TestNoContainerGetsAnExitCodeByAssumption(t *testing.T) {
 				s.edit("p", func(p *corev1.Pod) { p.Spec.RestartPolicy = corev1.RestartPolicyAlways })
 			}
 			code := random.IntN(3)
-			before, after := "^NotSimulated$", fmt.Sprintf("^exited %d$", code)
+			before := "^NotSimulated$"
+			after := fmt.Sprintf("^exited %d$", code)
 			if place.server {
-				before, after = "^running$", "^running$"
+				before = "^running$"
+				after = before
 			}
 			s.describe("[{name: other, taskExitCode: 9}]")
 			s.run(time.Hour)
