@@ -40,7 +40,7 @@ func (r *Runtime) storedDescriptions(ctx context.Context) (imagemodel.Descriptio
 		return nil, fmt.Errorf("read the ConfigMap %s: %w", Registry, err)
 	}
 	configMap, found := object.(*corev1.ConfigMap)
-	if !found || err != nil {
+	if !found || configMap == nil {
 		return nil, nil
 	}
 	all, err := imagemodel.ParseDescriptions(configMap.Data[imagemodel.DescriptionsKey])
