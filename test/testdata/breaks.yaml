@@ -8,3 +8,8 @@
 #   row: Run `kuberow cause` in place of    # a part of one new table row in docs/upgrading.md
 #
 # An entry covers every example of its page that matches both example and prints.
+
+- page: docs/import.md
+  example: kuberow import --data-dir copy dump.yaml
+  prints: (not known to be complete)
+  row: A working object is not reported as missing
