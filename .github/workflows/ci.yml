@@ -36,7 +36,7 @@ jobs:
       # They are in an archive because the runner's user cannot restore the files' owners.
       - id: engines
         if: contains(fromJSON('["test", "end-to-end", "engines", "conformance"]'), matrix.name)
-        uses: actions/cache/restore@v5
+        uses: actions/cache/restore@v6
         with:
           path: ~/engines.tar
           key: engines-${{ hashFiles('.ci/engine', '.ci/debian.sh') }}
@@ -50,7 +50,7 @@ jobs:
         if: matrix.name == 'engines' && steps.engines.outputs.cache-hit != 'true'
         run: sudo tar -c --numeric-owner --xattrs -f ~/engines.tar -C /var/cache kuberow-engines
       - if: steps.archive.outcome == 'success'
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: ~/engines.tar
           key: ${{ steps.engines.outputs.cache-primary-key }}
@@ -74,7 +74,7 @@ jobs:
         with:
           go-version: 1.27.x
           check-latest: true
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false

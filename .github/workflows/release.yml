@@ -25,7 +25,7 @@ jobs:
           go-version: 1.27.x
           check-latest: true
           cache: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false

@@ -21,7 +21,7 @@ jobs:
         with:
           go-version: 1.27.x
           check-latest: true
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - id: pages

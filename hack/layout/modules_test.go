@@ -2,6 +2,7 @@ package layout
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -36,7 +37,11 @@ func TestTheServedVersionIsThatOfTheModules(t *testing.T) {
 // requirements returns the versions in a directory's go.mod, by module path.
 func requirements(t *testing.T, dir string) map[string]string {
 	t.Helper()
-	path := filepath.Join(repository, dir, "go.mod")
+	return requirementsIn(t, filepath.Join(repository, dir, "go.mod"))
+}
+
+func requirementsIn(t *testing.T, path string) map[string]string {
+	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -55,4 +60,18 @@ func requirements(t *testing.T, dir string) map[string]string {
 		}
 	}
 	return versions
+}
+
+// The makers of both modules test only the pair that the driver names.
+func TestLibcIsTheOneThatSQLiteRequires(t *testing.T) {
+	const libc = "modernc.org/libc"
+	list := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.GoMod}}", "modernc.org/sqlite")
+	path, err := list.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := requirementsIn(t, strings.TrimSpace(string(path)))[libc]
+	if got := requirements(t, ".")[libc]; got != want {
+		t.Errorf("go.mod requires %s %s, but the SQLite driver needs exactly %s", libc, got, want)
+	}
 }

@@ -16,12 +16,12 @@ runs:
         go-version: 1.27.x
         check-latest: true
         cache: false # it has one key for all jobs
-    - uses: actions/setup-node@v6
+    - uses: actions/setup-node@v7
       with:
         node-version: 26
     - uses: mamba-org/setup-micromamba@v3
     - id: cache
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ~/ci-cache
         key: go-${{ steps.go.outputs.go-version }}-${{ inputs.cache }}-${{ hashFiles('**/go.sum') }}
@@ -38,7 +38,7 @@ runs:
           "GOLANGCI_LINT_CACHE=$cache/lint" bash .ci/run "${arguments[@]}"
         sudo chown -R "$USER" "$cache"
     - if: ${{ !startsWith(inputs.arguments, 'make ') && steps.cache.outputs.cache-hit != 'true' }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         path: ~/ci-cache
         key: ${{ steps.cache.outputs.cache-primary-key }}
