@@ -48,7 +48,7 @@ deployments/default/shop:
   status.conditions[Available].type: Available
   status.conditions[Progressing].lastTransitionTime: <time>
   status.conditions[Progressing].lastUpdateTime: <time>
-  status.conditions[Progressing].message: ReplicaSet "shop-9754f8d88" has successfully
+  status.conditions[Progressing].message: ReplicaSet "shop-<hash>" has successfully
     progressed.
   status.conditions[Progressing].reason: NewReplicaSetAvailable
   status.conditions[Progressing].status: "True"

@@ -148,6 +148,9 @@ func (s *session) runCompared(ctx context.Context, step *recording.Step, waits *
 	if err != nil && !endedShell {
 		return s.cannotRun(ctx, step, output, err)
 	}
+	if err := s.learnTemplateHashes(ctx); err != nil {
+		return err
+	}
 	s.run.End(output, exit)
 	s.shell.kept.add([]byte(output))
 	if what := s.cluster.unanswered.Load(); what != nil { // the output may have only the status of that error

@@ -71,6 +71,8 @@ func (g *generated) learn(v *Version) {
 		g.learnSecret(v)
 	case "configmaps":
 		g.learnCA(v)
+	case "replicasets", "controllerrevisions":
+		g.learnTemplateHash(v)
 	}
 }
 

@@ -96,6 +96,7 @@ func unstage(differences []Difference) []Difference {
 
 // Compare returns how got differs from g. got must come from [Reference.Golden].
 func (g *Golden) Compare(got *Golden) []Difference {
+	g = g.withMaskedHashes(got)
 	var differences []Difference
 	if g.FirstFormat {
 		differences = compareFirstFormat(g.objects, got)

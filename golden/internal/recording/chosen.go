@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
 )
 
@@ -114,6 +115,7 @@ func (r response) learnObject(o any, kind string) {
 	for _, item := range listAt(o, "items") {
 		r.learnObject(item, strings.TrimSuffix(kind, "List"))
 	}
+	r.learnTemplateHashes(o, kind)
 	switch kind {
 	case "Table":
 		r.learnTable(o)
@@ -142,8 +144,8 @@ func (r response) learnMetadata(metadata any, kind string) {
 	name := stringAt(metadata, "name")
 	r.versions[stringAt(metadata, "resourceVersion")] = true
 	r.choose(stringAt(metadata, "continue"), "", "<continue>")
-	r.choose(stringAt(metadata, "labels", "pod-template-hash"), "", "<hash>")
-	r.choose(stringAt(metadata, "labels", "controller-revision-hash"), "", "<hash>")
+	r.choose(stringAt(metadata, "labels", "pod-template-hash"), "", varying.TemplateHash)
+	r.choose(stringAt(metadata, "labels", "controller-revision-hash"), "", varying.TemplateHash)
 	r.learnName(name, stringAt(metadata, "generateName"))
 	for _, owner := range listAt(metadata, "ownerReferences") {
 		if stringAt(owner, "kind") == "CronJob" { // the name ends in the scheduled time
@@ -240,6 +242,8 @@ func (r response) learnCell(column any, text, name string) {
 		for _, m := range nodePortInCell().FindAllStringSubmatch(text, -1) {
 			r.choose(m[1], "", nodePortOf+name+">")
 		}
+	case "Message":
+		r.learnHashesIn(text)
 	case "Endpoints":
 		for _, address := range addressInCell().FindAllString(text, -1) {
 			r.chooseAddress(address, "<ip>")

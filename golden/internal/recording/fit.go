@@ -70,6 +70,7 @@ func fitValue(want, got line) (filling, bool) {
 }
 
 func fitText(want, got string) (filling, bool) {
+	want = varying.MaskStoredHashes(want, got)
 	pattern := varying.Pattern(hard(want))
 	values, ok := pattern.Match(hard(got))
 	if !ok && (string(pattern) != want || hard(got) != got) {
