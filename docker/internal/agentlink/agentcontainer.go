@@ -7,9 +7,7 @@ import (
 	"io"
 	"net"
 	"slices"
-	"strings"
 
-	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/mount"
@@ -26,6 +24,7 @@ const (
 	agentSuffix = "-agent"
 	nodeSuffix  = "-node"  // holds the engine's network namespace, where the agent listens on node ports
 	proxySuffix = "-proxy" // the agent's predecessor in earlier releases
+	trialSuffix = "-trial" // see ensureAllowed
 )
 
 // agentMAC is fixed, so that ARP entries for ClusterIPs stay valid when the agent is replaced.
@@ -77,7 +76,7 @@ func (l *Link) ensureAgent(ctx context.Context) (agent.Process, error) {
 	if err := l.EnsureNetwork(ctx); err != nil {
 		return agent.Process{}, err
 	}
-	if err := l.removeOwn(ctx, proxySuffix); err != nil {
+	if err := l.removeOwn(ctx, proxySuffix, trialSuffix); err != nil {
 		return agent.Process{}, err
 	}
 	config := &container.Config{Image: image, Cmd: []string{agent.CommandServe}}
@@ -91,19 +90,37 @@ func (l *Link) ensureAgent(ctx context.Context) (agent.Process, error) {
 	host := unrestricted(l.Owner.Name())
 	// Rate limits would turn some refused UDP datagrams into timeouts. The agent proxies, and never routes.
 	host.Sysctls = map[string]string{"net.ipv4.icmp_ratelimit": "0", "net.ipv4.ip_forward": "0"}
-	process, err := l.ensureRunning(ctx, agentSuffix, config, host, join)
-	if forbidden(err) {
+	confined := Confined(l.Owner.Name(), networkCapabilities...)
+	process, err := l.ensureAllowed(ctx, agentSuffix, config, host, confined, join)
+	if errors.Is(err, errRefused) {
 		l.Logger.Info("the engine restricts the agent; falling back to a userspace proxy", "error", err)
-		return l.ensureRunning(ctx, agentSuffix, config, Confined(l.Owner.Name(), networkCapabilities...), join)
+		return l.ensureRunning(ctx, agentSuffix, config, confined, join)
 	}
 	return process, err
 }
 
-// forbidden distinguishes an engine that rejects a container's settings from one that has a temporary problem.
-func forbidden(err error) bool {
-	return err != nil && (cerrdefs.IsPermissionDenied(err) || slices.ContainsFunc(
-		[]string{"not permitted", "not allowed", "denied", "capabilit", "user namespace"},
-		func(text string) bool { return strings.Contains(err.Error(), text) }))
+var errRefused = errors.New("the engine refuses the container's settings")
+
+// ensureAllowed is ensureRunning for settings that an engine may refuse. Engines word that in many ways, so only a
+// trial tells it from an outage: the container fails twice with the wanted settings, and starts with plain ones in
+// between. The trial has a name of its own, so that a later server never adopts it.
+func (l *Link) ensureAllowed(
+	ctx context.Context, suffix string, config *container.Config, wanted, plain *container.HostConfig,
+	join *network.NetworkingConfig,
+) (agent.Process, error) {
+	process, first := l.ensureRunning(ctx, suffix, config, wanted, join)
+	if first == nil {
+		return process, nil
+	}
+	_, err := l.ensureRunning(ctx, trialSuffix, config, plain, join)
+	if err = errors.Join(err, l.removeOwn(ctx, trialSuffix)); err != nil {
+		return agent.Process{}, first
+	}
+	process, err = l.ensureRunning(ctx, suffix, config, wanted, join)
+	if err != nil && ctx.Err() == nil {
+		err = fmt.Errorf("%w: %w", errRefused, err)
+	}
+	return process, err
 }
 
 // ensureNode returns a process in the engine's network namespace, or nil if the engine does not allow one.
@@ -113,8 +130,8 @@ func (l *Link) ensureNode(ctx context.Context) (*agent.Process, error) {
 		return nil, err
 	}
 	config := &container.Config{Image: image, StopSignal: "SIGKILL"} // pause ignores SIGTERM
-	process, err := l.ensureRunning(ctx, nodeSuffix, config, Confined("host"), nil)
-	if forbidden(err) {
+	process, err := l.ensureAllowed(ctx, nodeSuffix, config, Confined("host"), Confined("none"), nil)
+	if errors.Is(err, errRefused) {
 		return nil, nil
 	}
 	return &process, err
@@ -162,7 +179,7 @@ func ProcessOf(c container.InspectResponse) agent.Process {
 // Remove detaches from the agent and removes its containers.
 func (l *Link) Remove(ctx context.Context) error {
 	l.Close()
-	return l.removeOwn(ctx, agentSuffix, nodeSuffix, proxySuffix)
+	return l.removeOwn(ctx, agentSuffix, nodeSuffix, proxySuffix, trialSuffix)
 }
 
 // findOwn returns the containers with a suffix, if they belong to this cluster.
