@@ -94,7 +94,7 @@ bin/gateway.test: test/conformance/gateway/go.mod test/conformance/gateway/gatew
 	cd test/conformance/gateway && go test -vet=off -c -ldflags "-s -w" -o $(CURDIR)/$@ .
 
 bin/e2e/echo-basic: test/conformance/gateway/go.mod
-	cd test/conformance/gateway && CGO_ENABLED=0 go build -ldflags "-s -w" -o $(CURDIR)/$@ sigs.k8s.io/gateway-api/conformance/echo-basic
+	cd test/conformance/gateway && CGO_ENABLED=0 go build -ldflags "-s -w" -o $(CURDIR)/$@ sigs.k8s.io/gateway-api-conformance-images/echo-basic
 
 bin/e2e/ginkgo: PACKAGE = github.com/onsi/ginkgo/v2/ginkgo
 bin/e2e/agnhost bin/e2e/nonewprivs: PACKAGE = k8s.io/kubernetes/test/images/$(@F)

@@ -39,7 +39,11 @@ func newProxy(g *Gateway) *proxy {
 		DisableKeepAlives:  true, // an idle connection would outlive a new NetworkPolicy
 		DisableCompression: true,
 		DialContext: func(_ context.Context, _, endpoint string) (net.Conn, error) {
-			return g.dial(g.config.Model().Addresses.Ingress, netmodel.TCP, netip.MustParseAddrPort(endpoint))
+			conn, err := g.dial(g.config.Model().Addresses.Ingress, netmodel.TCP, netip.MustParseAddrPort(endpoint))
+			if err != nil {
+				return nil, connectError{err}
+			}
+			return conn, nil
 		},
 	}
 	return p
@@ -91,7 +95,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	forwarder := httputil.ReverseProxy{
-		Transport: p.transport, ErrorLog: p.server.ErrorLog,
+		Transport: retryingTransport{p.transport, &d}, ErrorLog: p.server.ErrorLog,
 		Rewrite: func(pr *httputil.ProxyRequest) { rewrite(pr, host, &d) },
 		ModifyResponse: func(response *http.Response) error {
 			d.EditResponse(textproto.MIMEHeader(response.Header))

@@ -21,6 +21,7 @@ type Target struct {
 	Problem string       `json:",omitempty"` // why the backend is invalid, such as a missing Service
 	Refused bool         `json:",omitempty"` // Problem is an access rule that the proxy cannot enforce
 	Filters []HTTPFilter `json:",omitempty"` // those of the rule, then those of the backend
+	Retry   Retry        `json:",omitzero"`
 }
 
 // Redirects reports whether the proxy responds itself, with a redirect.
@@ -79,8 +80,10 @@ type Decision struct {
 	URL      url.URL
 	Service  Ref
 	Endpoint netip.AddrPort
+	Retry    Retry // has the attempts that are left
 
-	filters []HTTPFilter
+	filters  []HTTPFilter
+	backends []Backend
 }
 
 // Decide matches a request with a route, and picks a target and an endpoint.
@@ -103,9 +106,10 @@ func (b *Balancer) Decide(m *Model, r Request, now time.Time) Decision {
 	}
 	d := route.Filter(target, r)
 	if d.Status == 0 {
-		backends, _ := m.Backends(&target.Backend, "") // Failure has seen endpoints
+		d.backends, _ = m.Backends(&target.Backend, "") // Failure has seen endpoints
 		d.Service = target.Backend.Service
-		d.Endpoint = b.Pick(&target.Backend, backends, r.Client, now).Addr
+		d.Endpoint = b.Pick(&target.Backend, d.backends, r.Client, now).Addr
+		d.Retry = target.Retry
 	}
 	return d
 }

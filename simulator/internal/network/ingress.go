@@ -48,26 +48,41 @@ func (n *Network) serveIngress(r *Request) Response {
 		response.Header = append(response.Header, HeaderLines(header)...)
 		return response
 	}
-	conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), d.Endpoint)
-	r.relay(conn, err)
-	if err != nil {
-		response := backendError(err, ingressDialTimeout)
-		failed(response.Status, "the proxy could not connect to port %d of Service %s's pod",
-			d.Endpoint.Port(), d.Service)
-		return response
-	}
-	conn.Timeout = ingressReadTimeout
-	reply, err := conn.RoundTrip(forwarded(r, &d))
-	if err != nil {
-		conn.Close()
-		return backendError(err, 0)
-	}
-	failed(reply.StatusCode, "the proxy passed it to Service %s with the path %s, and that is its pod's response",
-		d.Service, d.URL.Path)
-	d.EditResponse(textproto.MIMEHeader(reply.Header))
-	return Response{
-		Status: reply.StatusCode, Header: HeaderLines(reply.Header),
-		Stream: proxiedBody{reply.Body, conn}, Length: reply.ContentLength,
+	call := forwarded(r, &d)
+	// The client waits for the sum of all delays. The attempts themselves are made at once.
+	for waited := time.Duration(0); ; waited += d.Retry.Backoff {
+		conn, err := n.connect(m, m.Peer(m.Addresses.Ingress), d.Endpoint)
+		r.relay(conn, err)
+		if err != nil {
+			response := backendError(err, ingressDialTimeout)
+			waited += response.Delay
+			if unknownServer(err) == "" && d.NextAttempt(netmodel.NoConnection) {
+				continue
+			}
+			failed(response.Status, "the proxy could not connect to port %d of Service %s's pod",
+				d.Endpoint.Port(), d.Service)
+			response.Delay = waited
+			return response
+		}
+		conn.Timeout = ingressReadTimeout
+		reply, err := conn.RoundTrip(call)
+		if err != nil {
+			conn.Close()
+			response := backendError(err, 0)
+			response.Delay = waited
+			return response
+		}
+		if d.NextAttempt(reply.StatusCode) {
+			conn.Close()
+			continue
+		}
+		failed(reply.StatusCode, "the proxy passed it to Service %s with the path %s, and that is its pod's response",
+			d.Service, d.URL.Path)
+		d.EditResponse(textproto.MIMEHeader(reply.Header))
+		return Response{
+			Status: reply.StatusCode, Header: HeaderLines(reply.Header),
+			Stream: proxiedBody{reply.Body, conn}, Length: reply.ContentLength, Delay: waited,
+		}
 	}
 }
 

@@ -41,6 +41,8 @@ var (
 		features.SupportHTTPRoute307RedirectStatusCode,
 		features.SupportHTTPRoute308RedirectStatusCode,
 		features.SupportHTTPRouteBackendProtocolWebSocket,
+		features.SupportHTTPRouteRetryCodes,
+		features.SupportHTTPRouteRetryConnectionError,
 	)
 )
 
@@ -64,7 +66,7 @@ func TestConformance(t *testing.T) {
 	}
 	options := conformance.DefaultOptions(t)
 	options.GatewayClassName = "kuberow"
-	options.SupportedFeatures = core.Union(extended)
+	options.SupportedFeatures = sets.List(core.Union(extended))
 	options.ManifestFS = []fs.FS{standIns{conformance.Manifests}}
 	options.CleanupBaseResources = false
 	conformance.RunConformanceWithOptions(t, options)

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/net/http/httpguts"
 	corev1 "k8s.io/api/core/v1"
@@ -220,8 +221,9 @@ func decodePath(value *string) string {
 
 // targets also returns the name of a feature that the rule needs and the proxy lacks, or "".
 func (r *httpRoute) targets(rule gatewayv1.HTTPRouteRule) (targets []netmodel.Target, unsupported string) {
+	retry, unsupportedRetry := compileRetry(rule.Retry)
 	for _, ref := range rule.BackendRefs {
-		target := netmodel.Target{Weight: int(ptr.Deref(ref.Weight, 1))}
+		target := netmodel.Target{Weight: int(ptr.Deref(ref.Weight, 1)), Retry: retry}
 		var f fault
 		target.Backend, f = r.backend(ref.BackendObjectReference)
 		target.Problem = f.message
@@ -241,10 +243,26 @@ func (r *httpRoute) targets(rule gatewayv1.HTTPRouteRule) (targets []netmodel.Ta
 		}
 		targets = append(targets, target)
 	}
-	if rule.Timeouts != nil || rule.Retry != nil || rule.SessionPersistence != nil {
-		unsupported = "setting timeouts, retry or sessionPersistence"
+	if rule.Timeouts != nil || rule.SessionPersistence != nil {
+		unsupported = "setting timeouts or sessionPersistence"
 	}
-	return targets, unsupported
+	return targets, cmp.Or(unsupported, unsupportedRetry)
+}
+
+func compileRetry(spec *gatewayv1.HTTPRouteRetry) (retry netmodel.Retry, unsupported string) {
+	if spec == nil {
+		return retry, ""
+	}
+	retry.Attempts = min(ptr.Deref(spec.Attempts, 1), netmodel.MaxRetries) // the API states a maximum
+	for _, code := range spec.Codes {
+		retry.Codes = append(retry.Codes, int(code))
+	}
+	backoff := string(ptr.Deref(spec.Backoff, "0s"))
+	var err error
+	if retry.Backoff, err = time.ParseDuration(backoff); err != nil {
+		return retry, fmt.Sprintf("the backoff %q", backoff)
+	}
+	return retry, ""
 }
 
 func (r *httpRoute) backend(ref gatewayv1.BackendObjectReference) (none netmodel.Frontend, _ fault) {
