@@ -15,7 +15,7 @@ func installCommand() *cobra.Command {
 	var printOnly bool
 	c := &cobra.Command{
 		Use: "install gateway-api", Short: "Add Gateway API's CRDs to a running cluster; installs nothing else",
-		Long: `Create the CRDs of Gateway API's standard channel. Those that exist are left unchanged.
+		Long: `Create the CRDs of Gateway API's standard channel, or upgrade those that this command created.
 The built-in controller then creates the GatewayClass kuberow, and serves its Gateways and HTTPRoutes.`,
 		Example:   "  kuberow install gateway-api\n  kuberow kubectl get gatewayclass",
 		ValidArgs: []string{"gateway-api"},
@@ -30,7 +30,7 @@ The built-in controller then creates the GatewayClass kuberow, and serves its Ga
 				_, err := fmt.Fprint(c.OutOrStdout(), gatewaycrds.Manifests)
 				return err
 			}
-			client, err := clientOf(dir, "kuberow install")
+			client, err := clientOf(dir, gatewaycrds.Manager)
 			if err == nil {
 				err = gatewaycrds.Install(c.Context(), client, c.OutOrStdout())
 			}

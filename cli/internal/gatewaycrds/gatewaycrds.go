@@ -7,13 +7,18 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/gateway-api/pkg/consts"
 
 	"kuberow/internal/model/netmodel/build"
 )
@@ -25,26 +30,67 @@ import (
 //go:embed crds.jsonl
 var Manifests string
 
-// Install creates the CRDs that are missing. It never replaces one, because that may be a release that the user chose.
+// Manager is the client's user agent. The server records it in managedFields, by which Install knows its own CRDs.
+const Manager = "kuberow install"
+
+const crdsPath = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+
+// Install creates the CRDs that are missing, and upgrades those that it created.
 func Install(ctx context.Context, client *rest.RESTClient, out io.Writer) error {
 	for line := range strings.Lines(Manifests) {
-		var crd metav1.PartialObjectMetadata
-		if err := json.Unmarshal([]byte(line), &crd); err != nil {
+		var crd unstructured.Unstructured
+		if err := crd.UnmarshalJSON([]byte(line)); err != nil {
 			return err
 		}
 		outcome := "created"
-		err := client.Post().AbsPath("/apis/apiextensions.k8s.io/v1/customresourcedefinitions").
-			SetHeader("Content-Type", "application/json").Body([]byte(line)).Do(ctx).Error()
+		err := client.Post().AbsPath(crdsPath).SetHeader("Content-Type", "application/json").Body([]byte(line)).Do(ctx).Error()
 		if apierrors.IsAlreadyExists(err) {
-			outcome = "already exists"
-		} else if err != nil {
-			return fmt.Errorf("create the CRD %s: %w", crd.Name, err)
+			outcome, err = upgrade(ctx, client, &crd)
 		}
-		if _, err := fmt.Fprintf(out, "crd/%s %s\n", crd.Name, outcome); err != nil {
+		if err != nil {
+			return fmt.Errorf("install the CRD %s: %w", crd.GetName(), err)
+		}
+		if _, err := fmt.Fprintf(out, "crd/%s %s\n", crd.GetName(), outcome); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// upgrade never replaces a definition that another client has written to, because the user may have chosen it.
+func upgrade(ctx context.Context, client *rest.RESTClient, crd *unstructured.Unstructured) (outcome string, err error) {
+	data, err := client.Get().AbsPath(crdsPath, crd.GetName()).Do(ctx).Raw()
+	if err != nil {
+		return "", err
+	}
+	var existing metav1.PartialObjectMetadata
+	if err := json.Unmarshal(data, &existing); err != nil {
+		return "", err
+	}
+	release := crd.GetAnnotations()[consts.BundleVersionAnnotation]
+	installed, err := version.ParseSemantic(existing.Annotations[consts.BundleVersionAnnotation])
+	switch {
+	case err == nil && installed.AtLeast(version.MustParseSemantic(release)):
+		return "already exists", nil
+	case err != nil || !slices.Equal(specManagers(&existing), []string{Manager}):
+		return "already exists, and was not upgraded to " + release + ", because another client has defined it", nil
+	}
+	crd.SetResourceVersion(existing.ResourceVersion) // the decision holds only for this version
+	patch, err := crd.MarshalJSON()
+	if err == nil {
+		err = client.Patch(types.MergePatchType).AbsPath(crdsPath, crd.GetName()).Body(patch).Do(ctx).Error()
+	}
+	return "upgraded to " + release, err
+}
+
+func specManagers(crd *metav1.PartialObjectMetadata) (managers []string) {
+	for _, entry := range crd.ManagedFields {
+		var fields map[string]json.RawMessage
+		if entry.FieldsV1 == nil || json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) != nil || fields["f:spec"] != nil {
+			managers = append(managers, entry.Manager)
+		}
+	}
+	return managers
 }
 
 // AwaitClass reports whether the built-in GatewayClass appears.
