@@ -12,7 +12,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/russross/blackfriday/v2"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
 )
 
 // TestMarkdownLinks checks the links and anchors of every Markdown file. Links to other sites are not fetched.
@@ -78,16 +80,10 @@ var notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
 
 // parseMarkdown returns a page's link targets, and the anchors that GitHub gives its headings.
 func parseMarkdown(text []byte) (links, anchors []string) {
-	root := blackfriday.New(blackfriday.WithExtensions(blackfriday.CommonExtensions)).Parse(text)
+	root := parser.New(parser.WithExtensions(extension.NewTableParser())).Parse(text)
 	var heading strings.Builder
-	root.Walk(func(node *blackfriday.Node, entering bool) blackfriday.WalkStatus {
-		heading.Write(node.Literal)
-		switch {
-		case entering && (node.Type == blackfriday.Link || node.Type == blackfriday.Image):
-			links = append(links, string(node.Destination))
-		case entering && node.Type == blackfriday.Heading:
-			heading.Reset()
-		case node.Type == blackfriday.Heading:
+	_ = ast.Walk(root, func(node ast.Node, entering bool) (ast.WalkStatus, error) {
+		if _, isHeading := node.(*ast.Heading); isHeading && !entering {
 			base := strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(heading.String()), ""), " ", "-")
 			anchor := base
 			for n := 1; slices.Contains(anchors, anchor); n++ {
@@ -95,7 +91,22 @@ func parseMarkdown(text []byte) (links, anchors []string) {
 			}
 			anchors = append(anchors, anchor)
 		}
-		return blackfriday.GoToNext
+		if !entering {
+			return ast.WalkContinue, nil
+		}
+		switch node := node.(type) {
+		case *ast.Link:
+			links = append(links, node.Destination.Value(text))
+		case *ast.Image:
+			links = append(links, node.Destination.Value(text))
+		case *ast.Heading:
+			heading.Reset()
+		case *ast.Text:
+			heading.WriteString(node.Value.Value(text))
+		case *ast.CodeSpan:
+			heading.WriteString(node.Value.Value(text))
+		}
+		return ast.WalkContinue, nil
 	})
 	return links, anchors
 }
