@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/kubectl/pkg/util/qos"
 
 	"kuberow/api/kinds/core"
 )
@@ -96,7 +97,7 @@ func (r *tolerationRules) mutate(a *Attributes) (err error) {
 			return err
 		}
 	}
-	if core.QOSClass(pod) != corev1.PodQOSBestEffort {
+	if qos.GetPodQOS(pod) != corev1.PodQOSBestEffort {
 		added = append(slices.Clip(added), noSchedule(corev1.TaintNodeMemoryPressure))
 	}
 	if len(added) > 0 {

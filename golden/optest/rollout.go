@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/server"
 )
@@ -111,15 +112,13 @@ func (d *deployment) readyPod(ctx context.Context, c *server.Cluster) (*corev1.P
 		if !d.selects(pod) || !d.owns(pod) {
 			continue
 		}
-		ready := false
 		for _, condition := range pod.Status.Conditions {
 			if condition.Reason == corev1.PodReasonUnschedulable && pod.DeletionTimestamp == nil {
 				return nil, fmt.Errorf("%w: %s", errUnschedulable, condition.Message)
 			}
-			ready = ready || condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue
 		}
 		if pod.DeletionTimestamp == nil {
-			done = done && ready
+			done = done && podutils.IsPodReady(pod)
 			first = cmp.Or(first, pod)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/kubectl/pkg/util/podutils"
 	"kuberow/api/kinds"
 )
 
@@ -96,7 +97,7 @@ func permit(r *kinds.Context, pod *corev1.Pod, dryRun bool) (pinned string, fail
 			Message: "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support."}, nil
 	}
 	budget := budgets[0]
-	if !podReady(pod) {
+	if !podutils.IsPodReady(pod) {
 		policy := budget.Spec.UnhealthyPodEvictionPolicy
 		met := budget.Status.CurrentHealthy >= budget.Status.DesiredHealthy && budget.Status.DesiredHealthy > 0
 		if met || (policy != nil && *policy == policyv1.AlwaysAllow) {
@@ -118,15 +119,6 @@ func permit(r *kinds.Context, pod *corev1.Pod, dryRun bool) (pinned string, fail
 
 func finished(p *corev1.Pod) bool {
 	return p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
-}
-
-func podReady(p *corev1.Pod) bool {
-	for _, c := range p.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			return c.Status == corev1.ConditionTrue
-		}
-	}
-	return false
 }
 
 func budgetsOf(r *kinds.Context, pod *corev1.Pod) ([]*policyv1.PodDisruptionBudget, error) {

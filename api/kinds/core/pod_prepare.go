@@ -4,6 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/resource"
+	"k8s.io/kubectl/pkg/util/qos"
 	"kuberow/api/kinds"
 )
 
@@ -24,7 +25,7 @@ func preparePod(r *kinds.Context, p *corev1.Pod) {
 	mergeLabelKeys(p)
 	syncAppArmor(r, p)
 	defaultPodLevelResources(p)
-	p.Status.QOSClass = qosClass(p)
+	p.Status.QOSClass = qos.ComputePodQOS(p)
 }
 
 // mergeLabelKeys turns matchLabelKeys and mismatchLabelKeys into match expressions on the pod's own values.
@@ -131,46 +132,4 @@ func limitOfAll(p *corev1.Pod, name corev1.ResourceName, sum corev1.ResourceList
 	}
 	_, has := sum[name]
 	return sum, has
-}
-
-// qosClass orders pods for eviction by the kubelet: Guaranteed when requests equal limits
-// everywhere, BestEffort when nothing is said anywhere.
-func qosClass(p *corev1.Pod) corev1.PodQOSClass {
-	if r := p.Spec.Resources; r != nil && (len(r.Requests) > 0 || len(r.Limits) > 0) {
-		return requirementsQOS(r)
-	}
-	var class corev1.PodQOSClass
-	for _, list := range [][]corev1.Container{p.Spec.InitContainers, p.Spec.Containers} {
-		for i := range list {
-			c := requirementsQOS(&list[i].Resources)
-			if c == corev1.PodQOSBurstable || (class != "" && class != c) {
-				return corev1.PodQOSBurstable
-			}
-			class = c
-		}
-	}
-	if class == "" {
-		return corev1.PodQOSBestEffort
-	}
-	return class
-}
-
-func requirementsQOS(r *corev1.ResourceRequirements) corev1.PodQOSClass {
-	var set int
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		request, limit := r.Requests[name], r.Limits[name]
-		if !request.Equal(limit) {
-			return corev1.PodQOSBurstable
-		}
-		if !request.IsZero() {
-			set++
-		}
-	}
-	switch set {
-	case 0:
-		return corev1.PodQOSBestEffort
-	case 2:
-		return corev1.PodQOSGuaranteed
-	}
-	return corev1.PodQOSBurstable
 }

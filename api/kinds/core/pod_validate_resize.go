@@ -3,6 +3,7 @@ package core
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/kubectl/pkg/util/qos"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
 )
@@ -21,11 +22,7 @@ func validatePodResize(_ *kinds.Context, p, old *corev1.Pod) field.ErrorList {
 	var f faults
 	path := field.NewPath("spec")
 	f.add(podSpecAndMeta(p))
-	class := old.Status.QOSClass
-	if class == "" {
-		class = qosClass(old)
-	}
-	if class != qosClass(p) {
+	if qos.GetPodQOS(old) != qos.ComputePodQOS(p) {
 		f.invalid(path, p.Status.QOSClass, "Pod QOS Class may not change as a result of resizing")
 	}
 	if !canResize(old) {

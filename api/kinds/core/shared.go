@@ -21,13 +21,5 @@ func ValidateLimits(limits corev1.ResourceList, path *field.Path) field.ErrorLis
 	return c.all
 }
 
-// QOSClass returns the quality of service class in a pod's status, or computes it if there is none yet.
-func QOSClass(pod *corev1.Pod) corev1.PodQOSClass {
-	if pod.Status.QOSClass != "" {
-		return pod.Status.QOSClass
-	}
-	return qosClass(pod)
-}
-
 // IsExtendedResource reports whether name is a resource outside the kubernetes.io domain, such as a vendor's GPU.
 func IsExtendedResource(name corev1.ResourceName) bool { return isExtended(name) }

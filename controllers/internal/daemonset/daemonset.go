@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/klog/v2"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -255,7 +256,7 @@ func (s *daemonStep) prunePair(run []*corev1.Pod) {
 			s.doom = append(s.doom, p)
 		}
 	}
-	if latest != nil && old != nil && (!workload.PodReady(old) || s.available(latest)) {
+	if latest != nil && old != nil && (!podutils.IsPodReady(old) || s.available(latest)) {
 		s.doom = append(s.doom, old)
 	}
 }
@@ -290,7 +291,7 @@ func (s *daemonStep) storeStatus(status appsv1.DaemonSetStatus) []reconcile.Writ
 		}
 		fresh.CurrentNumberScheduled++
 		p := n.pods[0]
-		if workload.PodReady(p) {
+		if podutils.IsPodReady(p) {
 			fresh.NumberReady++
 			if s.available(p) {
 				fresh.NumberAvailable++

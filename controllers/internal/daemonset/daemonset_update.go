@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/workload"
 )
@@ -106,7 +107,7 @@ func (s *daemonStep) updated(p *corev1.Pod) bool {
 
 // available says that a pod has been ready for long enough; when it will be later, the step is repeated then.
 func (s *daemonStep) available(p *corev1.Pod) bool {
-	if workload.PodReady(p) && s.set.Spec.MinReadySeconds > 0 {
+	if podutils.IsPodReady(p) && s.set.Spec.MinReadySeconds > 0 {
 		if at := workload.AvailableAt(p, s.set.Spec.MinReadySeconds); at.After(s.Now()) {
 			s.RequeueAt(at)
 		}

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/kubectl/pkg/util/podutils"
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
@@ -182,7 +183,7 @@ func stillDisrupted(s *reconcile.Step, b *policyv1.PodDisruptionBudget, pods []*
 func healthyPods(pods []*corev1.Pod, disrupted map[string]metav1.Time) int32 {
 	n := int32(0)
 	for _, p := range pods {
-		if _, going := disrupted[p.Name]; !going && p.DeletionTimestamp == nil && workload.PodReady(p) {
+		if _, going := disrupted[p.Name]; !going && p.DeletionTimestamp == nil && podutils.IsPodReady(p) {
 			n++
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -34,7 +35,7 @@ func (s *jobStep) count() {
 	for _, p := range s.pods {
 		if workload.PodActive(p) {
 			s.active = append(s.active, p)
-			if workload.PodReady(p) {
+			if podutils.IsPodReady(p) {
 				ready++
 			}
 		} else if workload.PodTerminating(p) {
@@ -295,7 +296,7 @@ func (s *jobStep) delete(pods []*corev1.Pod) {
 	for _, p := range pods {
 		s.status.Active--
 		*s.status.Terminating++
-		if workload.PodReady(p) {
+		if podutils.IsPodReady(p) {
 			*s.status.Ready--
 		}
 	}

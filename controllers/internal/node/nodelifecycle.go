@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/kubectl/pkg/util/podutils"
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
@@ -322,7 +323,7 @@ func mergeTaints(n *corev1.Node, want map[corev1.Taint]bool, now metav1.Time) []
 // podsNotReady takes the Ready condition from the pods of a node that does not answer, so that no Service sends to them.
 func podsNotReady(v reconcile.View, k reconcile.Key, n *corev1.Node, out *reconcile.Outcome) {
 	for _, p := range reconcile.PodsOnNode(v, n.Name) {
-		if !workload.PodReady(p) {
+		if !podutils.IsPodReady(p) {
 			continue
 		}
 		w := reconcile.Mutation(k, reconcile.Pods, "status", p, func(now *corev1.Pod) error {

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -90,7 +91,7 @@ func (rc *replicaCount) status(pods, terminating []*corev1.Pod, failure *appsv1.
 		if full.Matches(labels.Set(p.Labels)) {
 			s.FullyLabeledReplicas++
 		}
-		if workload.PodReady(p) {
+		if podutils.IsPodReady(p) {
 			s.ReadyReplicas++
 		}
 		if workload.PodAvailable(p, rc.set.Spec.MinReadySeconds, now) {
@@ -116,7 +117,7 @@ func (rc *replicaCount) wakeForAvailability(s *reconcile.Step, pods []*corev1.Po
 		return
 	}
 	for _, p := range pods {
-		if !workload.PodReady(p) {
+		if !podutils.IsPodReady(p) {
 			continue
 		}
 		at := workload.AvailableAt(p, rc.set.Spec.MinReadySeconds)

@@ -3,6 +3,7 @@ package replicaset
 import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -34,7 +35,7 @@ var fewerReady = &reconcile.Trigger{Own: true, Matches: func(c reconcile.Object)
 	return workload.PodCeased(c, countsAsReady) || c.Resource == reconcile.Pods && workload.Reassigned(c)
 }}
 
-func countsAsReady(p *corev1.Pod) bool { return workload.PodActive(p) && workload.PodReady(p) }
+func countsAsReady(p *corev1.Pod) bool { return workload.PodActive(p) && podutils.IsPodReady(p) }
 
 // statusTrigger returns what causes a status update, or nil if the number of ready pods does not tell.
 func statusTrigger(old, status appsv1.ReplicaSetStatus) *reconcile.Trigger {

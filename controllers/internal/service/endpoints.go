@@ -11,10 +11,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/kubectl/pkg/util/podutils"
 	"k8s.io/utils/dump"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/controllers/internal/workload"
 )
 
 // The Endpoints controller keeps the older form of the same: one object per
@@ -194,7 +194,7 @@ func serviceAddress(s *corev1.Service, p *corev1.Pod) (packAddress, bool) {
 		if ownName(p, s) {
 			a.Hostname = p.Spec.Hostname
 		}
-		return packAddress{address: a, ready: s.Spec.PublishNotReadyAddresses || workload.PodReady(p)}, true
+		return packAddress{address: a, ready: s.Spec.PublishNotReadyAddresses || podutils.IsPodReady(p)}, true
 	}
 	return packAddress{}, false
 }

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
-	"kuberow/controllers/internal/workload"
 )
 
 // The EndpointSlice controller writes down where a Service's pods are, a
@@ -179,7 +179,7 @@ func endpointPorts(s *corev1.Service, p *corev1.Pod) []discoveryv1.EndpointPort 
 // podEndpoint is a pod as an endpoint; false when it has no address of the family.
 func podEndpoint(v reconcile.View, s *corev1.Service, p *corev1.Pod,
 	family discoveryv1.AddressType) (discoveryv1.Endpoint, bool) {
-	serving, ending := workload.PodReady(p), p.DeletionTimestamp != nil
+	serving, ending := podutils.IsPodReady(p), p.DeletionTimestamp != nil
 	ready := s.Spec.PublishNotReadyAddresses || (serving && !ending)
 	e := discoveryv1.Endpoint{
 		Conditions: discoveryv1.EndpointConditions{Ready: &ready, Serving: &serving, Terminating: &ending},

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -42,7 +43,7 @@ func servicePodKeys(v reconcile.View, c reconcile.Object) []reconcile.Key {
 
 // endpointChanged says whether a pod differs in what an endpoint shows.
 func endpointChanged(a, b *corev1.Pod) bool {
-	return workload.PodReady(a) != workload.PodReady(b) || workload.PodEnded(a) != workload.PodEnded(b) ||
+	return podutils.IsPodReady(a) != podutils.IsPodReady(b) || workload.PodEnded(a) != workload.PodEnded(b) ||
 		(a.DeletionTimestamp == nil) != (b.DeletionTimestamp == nil) ||
 		a.Spec.NodeName != b.Spec.NodeName || a.Status.PodIP != b.Status.PodIP ||
 		!equality.Semantic.DeepEqual(a.Status.PodIPs, b.Status.PodIPs) || !equality.Semantic.DeepEqual(a.Labels, b.Labels)

@@ -2,6 +2,7 @@ package service
 
 import (
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -10,7 +11,7 @@ import (
 // changesTraffic matches any change, except that of a pod whose share of the traffic stays the same. A pod leaves a
 // Service when it begins to terminate, not when its containers stop.
 func changesTraffic(c reconcile.Object) bool {
-	serves := func(p *corev1.Pod) bool { return workload.PodActive(p) && workload.PodReady(p) }
+	serves := func(p *corev1.Pod) bool { return workload.PodActive(p) && podutils.IsPodReady(p) }
 	return c.Resource != reconcile.Pods ||
 		workload.PodBecame(c, serves) || workload.PodCeased(c, serves) || workload.Reassigned(c)
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/workload"
@@ -146,7 +147,7 @@ func (s *setStep) away(p *corev1.Pod) bool { return !s.available(p) || p.Deletio
 func (s *setStep) count(pods []*corev1.Pod) {
 	for _, p := range pods {
 		s.status.Replicas++
-		if p.Status.Phase == corev1.PodRunning && workload.PodReady(p) {
+		if p.Status.Phase == corev1.PodRunning && podutils.IsPodReady(p) {
 			s.status.ReadyReplicas++
 			if s.available(p) {
 				s.status.AvailableReplicas++

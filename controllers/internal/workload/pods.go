@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/kubectl/pkg/util/podutils"
 )
 
 // What controllers of pods ask about pods.
@@ -47,12 +48,6 @@ func PodCondition(p *corev1.Pod, t corev1.PodConditionType) *corev1.PodCondition
 	return nil
 }
 
-// PodReady says that the pod's Ready condition is True.
-func PodReady(p *corev1.Pod) bool {
-	c := PodCondition(p, corev1.PodReady)
-	return c != nil && c.Status == corev1.ConditionTrue
-}
-
 // AvailableAt is when a ready pod has been ready for long enough.
 func AvailableAt(p *corev1.Pod, minReadySeconds int32) time.Time {
 	c := PodCondition(p, corev1.PodReady)
@@ -64,7 +59,7 @@ func AvailableAt(p *corev1.Pod, minReadySeconds int32) time.Time {
 
 // PodAvailable says that a pod has been ready for minReadySeconds.
 func PodAvailable(p *corev1.Pod, minReadySeconds int32, now time.Time) bool {
-	if !PodReady(p) {
+	if !podutils.IsPodReady(p) {
 		return false
 	}
 	if minReadySeconds == 0 {
@@ -170,8 +165,8 @@ func (r ranking) less(a, b *corev1.Pod) bool {
 	if phaseRank(a) != phaseRank(b) {
 		return phaseRank(a) < phaseRank(b)
 	}
-	if PodReady(a) != PodReady(b) {
-		return !PodReady(a)
+	if podutils.IsPodReady(a) != podutils.IsPodReady(b) {
+		return !podutils.IsPodReady(a)
 	}
 	if r.replicas && deletionCost(a) != deletionCost(b) {
 		return deletionCost(a) < deletionCost(b)
@@ -179,7 +174,7 @@ func (r ranking) less(a, b *corev1.Pod) bool {
 	if r.crowd[a.Spec.NodeName] != r.crowd[b.Spec.NodeName] {
 		return r.crowd[a.Spec.NodeName] > r.crowd[b.Spec.NodeName]
 	}
-	if PodReady(a) {
+	if podutils.IsPodReady(a) {
 		at, bt := AvailableAt(a, 0), AvailableAt(b, 0)
 		if !at.Equal(bt) {
 			return r.youngerFirst(at, bt, a, b)

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/kubectl/pkg/util/podutils"
 
 	"kuberow/controllers/internal/reconcile"
 )
@@ -42,6 +43,6 @@ func Milestone(c reconcile.Object) bool {
 	if prev == nil || now == nil {
 		return true
 	}
-	return PodReady(prev) != PodReady(now) || PodActive(prev) != PodActive(now) || PodEnded(prev) != PodEnded(now) ||
+	return podutils.IsPodReady(prev) != podutils.IsPodReady(now) || PodActive(prev) != PodActive(now) || PodEnded(prev) != PodEnded(now) ||
 		Reassigned(c)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/kubectl/pkg/util/podutils"
 )
 
 const (
@@ -70,7 +71,7 @@ func visit(
 func findCrashing(
 	ctx context.Context, db *sqlx.DB, pod *corev1.Pod, now time.Time,
 ) (crashing []corev1.ContainerStatus, err error) {
-	if !slices.ContainsFunc(pod.Status.Conditions, isReady) {
+	if !podutils.IsPodReady(pod) {
 		return nil, nil
 	}
 	suspects := slices.DeleteFunc(containersOf(pod), func(c corev1.ContainerStatus) bool { return !mayCrashAgain(c, now) })
@@ -94,10 +95,6 @@ func findCrashing(
 		}
 	}
 	return crashing, nil
-}
-
-func isReady(c corev1.PodCondition) bool {
-	return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 }
 
 func containersOf(pod *corev1.Pod) []corev1.ContainerStatus {
