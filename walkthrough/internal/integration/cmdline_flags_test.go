@@ -21,7 +21,7 @@ func TestEveryFileFlagIsConfined(t *testing.T) {
 	mentionsFile := regexp.MustCompile(`(?i)\b(file|filename|path|director|folder)`)
 	notFiles := []string{
 		"output", "template", // see TestOutputFormatsReadOnlyLocalFiles
-		"from-literal", "merge", "patch", "raw", "rule", "tail", "user", // their help only mentions a file or a URL path
+		"from-literal", "merge", "patch", "paths", "raw", "rule", "tail", "user", // their help only mentions a file or a URL path
 	}
 	streams := genericiooptions.IOStreams{Out: io.Discard, ErrOut: io.Discard}
 	kuberow := &cobra.Command{Use: "kuberow"}
