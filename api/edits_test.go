@@ -97,6 +97,9 @@ func TestEditsThatAreAppliedOrRefused(t *testing.T) {
 		{insert + `VALUES ('{"apiVersion":"v1","kind":"Secret","metadata":{"name":"s"},"data":{"a":"hello!"}}')`,
 			"illegal base64 data at input byte 5; hint: "},
 		{patch + `'{"spec":{"replcas":2}}')`, `strict decoding error: unknown field "spec.replcas"`},
+		{patch + `'{"spec":{"replicas":2},"status":{"replicas":2}}')`, "status cannot be changed"},
+		{`INSERT INTO proposal (key, value) VALUES ('/registry/deployments/default/web', json_set(` + manifest +
+			`, '$.status.replicas', 2))`, "status cannot be set"},
 		{patch + `'{"spec":{"paused":1}}')`, "json: cannot unmarshal number"},
 		{updateWeb(`json_set(json, '$.status.replicas', 2, '$.spec.replicas', 2)`), "status cannot be changed"},
 		{updateWeb(`json_set(` + manifest + `, '$.status.replicas', 2)`), "status cannot be changed"},

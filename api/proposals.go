@@ -34,7 +34,7 @@ import (
 //	        --other code--> refused, and error says why
 //	        --no answer---> pending, as with a full disk or a locked file; it is tried again
 //
-// proposals_batch.go decides the order, and what a refusal means for the other rows.
+// proposals_batch.go decides what a refusal means for the other rows.
 
 // proposalAgent names these requests in request.agent.
 const proposalAgent = "proposal"

@@ -31,6 +31,7 @@ type attempt struct {
 	resumed  bool               // the proposal may have been tried before
 	check    func([]byte) error // see rest.Proposal
 	response []byte             // the body of the last successful response
+	creates  bool               // whether that request was a POST
 }
 
 // compact gives up the history before a revision.
@@ -81,6 +82,8 @@ func (a *attempt) carryOut(ctx context.Context) error {
 		return a.updateObject(ctx, to)
 	case a.Verb != "":
 		return fmt.Errorf("unknown verb %q", a.Verb)
+	case a.Patch.Valid && hasStatusSubresource(to) && decodeObject([]byte(a.Patch.String)).Object["status"] != nil:
+		return errors.New("status cannot be changed: " + statusReason)
 	case a.Patch.Valid:
 		return a.send(ctx, http.MethodPatch, to.path(to.name), []byte(a.Patch.String))
 	}
@@ -96,6 +99,9 @@ func (a *attempt) put(ctx context.Context, to place) error {
 	body := map[string]json.RawMessage{}
 	if err := json.Unmarshal([]byte(a.Value.String), &body); err != nil {
 		return fmt.Errorf("value is not a JSON object: %w", err)
+	}
+	if err := checkNewStatus(to, decodeObject([]byte(a.Value.String))); err != nil {
+		return err
 	}
 	now, exists, err := a.server.Store.Get(ctx, to.key, 0)
 	if err != nil {
@@ -136,6 +142,7 @@ func (a *attempt) send(ctx context.Context, method, path string, body []byte) er
 	a.server.AsAdmin().ServeHTTP(r, req)
 	if slices.Contains([]int{http.StatusOK, http.StatusCreated, http.StatusAccepted}, r.code) {
 		a.response = r.body.Bytes()
+		a.creates = method == http.MethodPost
 		return nil
 	}
 	var status metav1.Status

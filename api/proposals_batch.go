@@ -1,19 +1,19 @@
 package api
 
 // SQLite does not tell where a transaction ends, so all rows that are pending together are one batch. Raft has no
-// transaction for several requests either. Dry runs and the order of the statements take its place:
-//
-//   - A statement with several rows is tried as a dry run first, and is refused as a whole.
-//   - Statements that delete come last, unless a later one needs them. Any refusal refuses them too.
+// transaction for several requests either. A dry run of the whole batch takes its place: one refusal refuses all rows.
+// The rows that pass are marked as accepted, so that after a crash they are finished without those of a later batch.
 
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"kuberow/sqlstore"
 )
+
+// maxNamedWrites limits how many applied writes a refusal lists.
+const maxNamedWrites = 10
 
 // A batch is the rows that were pending at one moment.
 type batch struct {
@@ -21,124 +21,80 @@ type batch struct {
 	turn    func(do func())
 	resumed bool // see attempt
 
-	queue []statement
+	ids       []int64
+	continued bool     // an earlier run has accepted the rows, and may have applied others
+	applied   []string // keys
 }
 
-// A statement is the consecutive rows with the same command and run.
-type statement struct {
-	ids     []int64
-	deletes bool     // objects or labels
-	keys    []string // of the objects that it deletes, or else of those that it does not expect to exist
-}
-
-// run finishes every row, or returns an error that may pass.
-func (b *batch) run(ctx context.Context, ids []int64) error {
-	statements, err := b.read(ctx, ids)
-	if err != nil {
+// run finishes every row of the batch, or returns an error that may pass.
+func (b *batch) run(ctx context.Context, pending []int64) error {
+	refusal, err := b.read(ctx, pending)
+	if err == nil && refusal == nil && !b.continued && len(b.ids) > 1 {
+		refusal, err = b.accept(ctx)
+	}
+	if err == nil && refusal == nil {
+		refusal, err = b.apply(ctx, b.ids)
+	}
+	if err != nil || refusal == nil {
 		return err
 	}
-	b.queue = postponeDeletions(statements)
-	lookedAhead := false
-	for len(b.queue) > 0 {
-		next := b.queue[0]
-		judged := next.ids
-		if next.deletes {
-			judged = nil
-		}
-		if next.deletes && !lookedAhead { // the first deletion needs all that follows to succeed
-			lookedAhead = true
-			for _, s := range b.queue {
-				judged = append(judged, s.ids...)
-			}
-		}
-		var refusal *sqlstore.Outcome
-		if len(judged) > 1 {
-			b.turn(func() { refusal, err = b.server.judge(ctx, judged) })
-		}
-		if err == nil && refusal == nil {
-			refusal, err = b.apply(ctx, next)
-		}
-		switch {
-		case err != nil:
-		case refusal != nil:
-			err = b.refuse(ctx, *refusal)
-		default:
-			b.queue = b.queue[1:]
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return b.refuse(ctx, *refusal)
 }
 
-// read groups the rows, and finishes those that a trigger has refused. It keeps no values, which may be large.
-func (b *batch) read(ctx context.Context, ids []int64) (all []statement, _ error) {
-	var last sqlstore.Proposal
-	var refused []sqlstore.Outcome
+// read chooses the rows, and returns the first that a trigger has refused. It keeps no values, which may be large.
+func (b *batch) read(ctx context.Context, ids []int64) (refusal *sqlstore.Outcome, _ error) {
+	var accepted []int64
+	var failedStatements []sqlstore.Outcome
 	for _, id := range ids {
 		p, pending, err := b.server.Store.Proposal(ctx, id)
-		if err != nil {
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if !pending {
-			continue
-		}
-		if p.Error != "" {
-			refused = append(refused, sqlstore.Outcome{ID: id, Refusal: p.Error})
-			continue
-		}
-		deletes := p.Verb == "delete" || strings.HasPrefix(p.Command, "DELETE ")
-		if p.Run == "" || p.Run != last.Run || p.Command != last.Command || deletes != all[len(all)-1].deletes {
-			all = append(all, statement{deletes: deletes})
-		}
-		last = p
-		s := &all[len(all)-1]
-		s.ids = append(s.ids, id)
-		if to, err := b.server.target(p); err == nil && (deletes || p.Verb != "update") {
-			s.keys = append(s.keys, claimedKey(to))
-		}
-	}
-	if len(refused) > 0 {
-		return all, b.server.Store.FinishProposals(ctx, refused...)
-	}
-	return all, nil
-}
-
-// claimedKey is what a new object may need a deletion to free. All Services compete for addresses and ports.
-func claimedKey(to place) string {
-	if isService(to) {
-		return to.resource.Prefix
-	}
-	return to.key
-}
-
-// postponeDeletions keeps the order among the statements that delete, and among the others.
-func postponeDeletions(statements []statement) (ordered []statement) {
-	var postponed []statement
-	freed := map[string]bool{}
-	for _, s := range statements {
-		if s.deletes {
-			postponed = append(postponed, s)
-			for _, key := range s.keys {
-				freed[key] = true
+		case !pending:
+		case p.Accepted:
+			accepted = append(accepted, id)
+		case p.Error != "" && p.Key == "": // it stands for no write, and its client has had the error
+			failedStatements = append(failedStatements, sqlstore.Outcome{ID: id, Refusal: p.Error})
+		default:
+			b.ids = append(b.ids, id)
+			if p.Error != "" && refusal == nil {
+				refusal = &sqlstore.Outcome{ID: id, Refusal: p.Error}
 			}
-			continue
 		}
-		if slices.ContainsFunc(s.keys, func(key string) bool { return freed[key] }) {
-			ordered = append(ordered, postponed...)
-			postponed = nil
-			clear(freed)
-		}
-		ordered = append(ordered, s)
 	}
-	return append(ordered, postponed...)
+	if len(accepted) > 0 {
+		b.ids = accepted
+		b.continued = true
+		return nil, nil
+	}
+	if len(failedStatements) > 0 {
+		return refusal, b.server.Store.FinishProposals(ctx, failedStatements...)
+	}
+	return refusal, nil
 }
 
-// apply carries out a statement's rows until one is refused.
-func (b *batch) apply(ctx context.Context, s statement) (*sqlstore.Outcome, error) {
+// accept tries all rows as dry runs. If some need an object that the batch creates, such as their namespace, it creates
+// that first, and tries again.
+func (b *batch) accept(ctx context.Context) (refusal *sqlstore.Outcome, err error) {
+	for {
+		var needed []int64
+		b.turn(func() { needed, refusal, err = b.server.judge(ctx, b.ids) })
+		if err != nil || refusal != nil {
+			return refusal, err
+		}
+		if len(needed) == 0 {
+			return nil, b.server.Store.AcceptProposals(ctx, b.ids)
+		}
+		if refusal, err = b.apply(ctx, needed); err != nil || refusal != nil {
+			return refusal, err
+		}
+	}
+}
+
+// apply carries out rows until one is refused.
+func (b *batch) apply(ctx context.Context, ids []int64) (*sqlstore.Outcome, error) {
 	store := b.server.Store
-	for _, id := range s.ids {
+	for _, id := range ids {
 		p, pending, err := store.Proposal(ctx, id)
 		if err != nil {
 			return nil, err
@@ -162,6 +118,7 @@ func (b *batch) apply(ctx context.Context, s statement) (*sqlstore.Outcome, erro
 		if err := store.FinishProposals(ctx, sqlstore.Outcome{ID: id, Key: a.Key}); err != nil { // if it wrote nothing
 			return nil, err
 		}
+		b.applied = append(b.applied, a.Key)
 	}
 	return nil, nil
 }
@@ -174,23 +131,29 @@ func (a *attempt) refusal(err error) (*sqlstore.Outcome, error) {
 	return &sqlstore.Outcome{ID: a.ID, Key: a.Key, Refusal: reasonOf(err)}, nil
 }
 
-// refuse finishes a row, the rest of its statement and all deletions. It uses one transaction, so that no deletion
-// is left pending after a crash.
+// refuse finishes all rows that are left. It uses one transaction, so that none is applied after a crash.
 func (b *batch) refuse(ctx context.Context, cause sqlstore.Outcome) error {
-	reason := fmt.Sprintf("not applied, because proposal %d was refused (%.200s); "+
-		"SQLite does not tell where a transaction ends, so writes that are pending together are judged together",
-		cause.ID, cause.Refusal)
 	// Plain sqlite3 has returned by now. The reason stays out of the log, because it may quote a Secret.
 	b.server.Logger.Warn("refused an SQL write; see the table proposal", "id", cause.ID, "key", cause.Key)
+	reason := fmt.Sprintf("not applied, because proposal %d was refused (%.200s)", cause.ID, cause.Refusal)
+	cause.Refusal += b.appliedWrites()
 	outcomes := []sqlstore.Outcome{cause}
-	b.queue = slices.DeleteFunc(b.queue, func(s statement) bool {
-		if !s.deletes && !slices.Contains(s.ids, cause.ID) {
-			return false
-		}
-		for _, id := range s.ids {
-			outcomes = append(outcomes, sqlstore.Outcome{ID: id, Refusal: reason})
-		}
-		return true
-	})
+	for _, id := range b.ids {
+		outcomes = append(outcomes, sqlstore.Outcome{ID: id, Refusal: reason})
+	}
 	return b.server.Store.FinishProposals(ctx, outcomes...)
+}
+
+// appliedWrites returns the end of a refusal that came too late for some rows.
+func (b *batch) appliedWrites() (text string) {
+	if len(b.applied) > 0 {
+		text = "; already applied: " + strings.Join(b.applied[:min(len(b.applied), maxNamedWrites)], ", ")
+	}
+	if more := len(b.applied) - maxNamedWrites; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	if b.continued {
+		text += "; the server was interrupted, so look in the table proposal for what it had applied until then"
+	}
+	return text
 }

@@ -36,11 +36,10 @@ func TestRowsThatArePendingTogether(t *testing.T) {
 	service := func(name string) [3]string { return [3]string{"Service", `"name":"` + name + `"`, ports} }
 	e := newEditor(t)
 	for _, c := range []struct{ name, statements, statuses, objects string }{
-		{"rename", insertOf(configMap("new")) + removeNotes, "done done", "new=2 p= robot= s="},
-		{"refused rename", insertOf(configMap("Bad")) + removeNotes, "refused refused", untouched},
-		{"refused rename, deletion first", removeNotes + insertOf(configMap("Bad")), "refused refused", untouched},
+		{"rename", removeNotes + insertOf(configMap("new")), "done done", "new=2 p= robot= s="},
+		{"refused rename", removeNotes + insertOf(configMap("Bad")), "refused refused", untouched},
 		{"one refused row", insertOf(configMap("a"), configMap("Bad"), configMap("b")), "refused refused refused", untouched},
-		{"another statement", insertOf(configMap("Bad")) + "UPDATE deployments SET replicas = 2;", "refused done", untouched},
+		{"another statement", insertOf(configMap("Bad")) + "UPDATE deployments SET replicas = 2;", "refused refused", untouched},
 		{"replace", removeNotes + insertOf(configMap("notes")), "done done", "notes=2 p= robot= s="},
 		{"refused replace", removeNotes + insertOf([3]string{"ConfigMap", `"name":"notes"`, `,"data":{"?":""}`}),
 			"refused refused", untouched},

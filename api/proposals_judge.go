@@ -1,7 +1,7 @@
 package api
 
 // A dry run sees the cluster without the earlier rows of its batch. Where one of those explains a failure, the dry run
-// cannot tell, and the row passes.
+// cannot tell. If that row creates an object, it can be applied first. Otherwise, the row that needs it passes untried.
 
 import (
 	"context"
@@ -19,35 +19,51 @@ import (
 
 // earlierRows is what the rows before the one that is being judged will have done.
 type earlierRows struct {
-	written map[string]bool // keys
-	deleted map[string]bool // keys; true if the object goes at once
+	written map[string]bool  // keys
+	deleted map[string]bool  // keys; true if the object goes at once
+	created map[string]int64 // the rows that create an object and have passed, by key
+	needed  []int64          // those of them without which another row cannot be tried
 
-	changedDefinition, deletedService bool
+	definitions    []string // the keys of the CRDs that they write
+	deletedService bool
 }
 
-// judge tries the rows as dry runs, and returns the first refusal, if any.
-func (s *Server) judge(ctx context.Context, ids []int64) (*sqlstore.Outcome, error) {
-	earlier := earlierRows{written: map[string]bool{}, deleted: map[string]bool{}}
+// judge tries the rows as dry runs. It returns the first refusal, or else the rows to apply before judging again.
+func (s *Server) judge(ctx context.Context, ids []int64) (needed []int64, _ *sqlstore.Outcome, _ error) {
+	earlier := earlierRows{written: map[string]bool{}, deleted: map[string]bool{}, created: map[string]int64{}}
 	for _, id := range ids {
 		p, pending, err := s.Store.Proposal(ctx, id)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if !pending {
 			continue
 		}
 		a := &attempt{Proposal: p, server: s, dryRun: true}
 		if err := earlier.try(ctx, a); err != nil {
-			return a.refusal(err)
+			refusal, err := a.refusal(err)
+			return nil, refusal, err
 		}
 	}
-	return nil, nil
+	slices.Sort(earlier.needed)
+	return earlier.needed, nil, nil
+}
+
+// need notes the creations of these objects, each once.
+func (e *earlierRows) need(keys ...string) {
+	for _, key := range keys {
+		if id, ok := e.created[key]; ok {
+			e.needed = append(e.needed, id)
+			delete(e.created, key)
+		}
+	}
 }
 
 // try runs one row, and adds it to the earlier ones.
 func (e *earlierRows) try(ctx context.Context, a *attempt) error {
 	to, _ := a.server.target(a.Proposal)
-	if e.changedDefinition && (to.resource == nil || to.resource.Custom) {
+	if len(e.definitions) > 0 && (to.resource == nil || to.resource.Custom) {
+		e.need(e.definitions...)
 		return nil
 	}
 	if to.resource == nil {
@@ -76,11 +92,16 @@ func (e *earlierRows) try(ctx context.Context, a *attempt) error {
 	switch {
 	case gone && apierrors.IsAlreadyExists(err):
 	case needsEarlier && (apierrors.IsNotFound(err) || apierrors.IsForbidden(err)):
+		e.need(needs(to, object)...)
 	case err != nil:
 		return err
+	case a.creates && !deleted && !e.written[to.key]:
+		e.created[to.key] = a.ID
 	}
 	e.written[to.key] = to.key != ""
-	e.changedDefinition = e.changedDefinition || strings.HasPrefix(to.key, definitionPrefix)
+	if strings.HasPrefix(to.key, definitionPrefix) {
+		e.definitions = append(e.definitions, to.key)
+	}
 	return nil
 }
 

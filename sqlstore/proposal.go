@@ -35,6 +35,7 @@ type Proposal struct {
 	Base         int64
 	Command, Run string
 	Error        string // a trigger's reason to refuse it; see Reject
+	Accepted     bool   // see AcceptProposals
 }
 
 // How a proposal ends.
@@ -61,9 +62,9 @@ func (s *Store) PendingProposals(ctx context.Context) (ids []int64, err error) {
 func (s *Store) Proposal(ctx context.Context, id int64) (p Proposal, pending bool, err error) {
 	err = s.query(ctx, "read a proposal", func(c *conn) error {
 		err := c.get(`SELECT id, key, value, patch, coalesce(verb, ''), coalesce(uid, ''), coalesce(base, 0),
-			coalesce(command, ''), coalesce(run, ''), coalesce(error, '')
+			coalesce(command, ''), coalesce(run, ''), coalesce(error, ''), revision IS 0
 			FROM proposal WHERE id = ? AND status = 'pending'`, []any{id},
-			&p.ID, &p.Key, &p.Value, &p.Patch, &p.Verb, &p.UID, &p.Base, &p.Command, &p.Run, &p.Error)
+			&p.ID, &p.Key, &p.Value, &p.Patch, &p.Verb, &p.UID, &p.Base, &p.Command, &p.Run, &p.Error, &p.Accepted)
 		pending = err == nil
 		if noRows(err) {
 			return nil
@@ -71,6 +72,19 @@ func (s *Store) Proposal(ctx context.Context, id int64) (p Proposal, pending boo
 		return err
 	})
 	return p, pending, err
+}
+
+// AcceptProposals notes that pending proposals have passed their dry run. Until they end, their revision is 0.
+func (s *Store) AcceptProposals(ctx context.Context, ids []int64) error {
+	tx, err := s.Begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	for _, id := range ids {
+		_ = tx.Exec(`UPDATE proposal SET revision = 0 WHERE id = ? AND status = 'pending'`, id) // Commit reports a failure
+	}
+	return tx.Commit()
 }
 
 // An Outcome finishes a proposal.

@@ -51,7 +51,7 @@
     AND NOT EXISTS (SELECT * FROM proposal
       WHERE key IN ('Namespace ' || n.namespace, '/registry/namespaces/' || n.namespace) AND status = 'pending');
 
-  -- The views do not show pending writes, so the statement may have read what one of them is about to replace.
+  -- No dry run shows that two rows of one statement contradict each other. proposal.sql covers earlier statements.
   SELECT max(CASE
     WHEN p.verb = 'delete' THEN CASE
       WHEN NEW.verb = 'delete' OR json_type(seen, '$.metadata.finalizers') IS NULL
@@ -66,6 +66,6 @@
             json_tree(v.value) AS f
           WHERE f.type NOT IN ('object', 'array') GROUP BY 1, 2, f.atom HAVING count(*) = 1)
         GROUP BY fullkey HAVING min(side) < max(side)))
-      THEN RAISE(FAIL, 'conflict: a pending proposal changes the same field; commit, and retry once it is done')
+      THEN RAISE(FAIL, 'conflict: the statement changes the same field twice')
   END) FROM proposal AS p, (SELECT (SELECT value FROM kv WHERE id = NEW.base) AS seen)
   WHERE NEW.verb IN ('update', 'delete') AND p.key = NEW.key AND p.status = 'pending' AND p.error IS NULL;

@@ -89,12 +89,50 @@ func TestCertainRefusalsAreSQLErrors(t *testing.T) {
 		insert("v1", "Pod", `"generateName":"p"`) + insert("v1", "Pod", `"generateName":"p"`):       "2",
 		insert("v1", "Namespace", `"name":"shop"`) + insert("v1", "Pod", elsewhere):                 "2",
 		remove + insert("apps/v1", "Deployment", `"name":"web"`):                                    "2",
-		increment + set("'$.spec.paused', json('true')") + "UPDATE labels SET value = 5":            "3",
 	} {
 		s.MustExec(statements)
 		s.expect(t, "SELECT count(*) FROM proposal", proposals)
 		s.MustExec("DELETE FROM proposal")
 	}
+}
+
+func TestNoStatementDestroysWhatItChoseFromStaleRows(t *testing.T) {
+	s := openWithObjects(t)
+	const (
+		scale   = "UPDATE deployments SET replicas = 7;"
+		relabel = "UPDATE labels SET value = 'keep';"
+		insert  = "INSERT INTO all_objects (json) VALUES (" + podJSON + ");"
+		patch   = "INSERT INTO proposal (key, patch) VALUES ('" + webKey + "', '{}');"
+		remove  = "DELETE FROM deployments;"
+		other   = "DELETE FROM all_objects WHERE name = 'db';"
+	)
+	for _, c := range [][3]string{
+		{relabel, remove, "a DELETE cannot see"},
+		{scale, other, "a DELETE cannot see"},
+		{insert, other, "a DELETE cannot see"},
+		{patch, other, "a DELETE cannot see"},
+		{scale, "DELETE FROM labels", "a DELETE cannot see"},
+		{scale, relabel, "an UPDATE cannot see"},
+		{patch, scale, "an UPDATE cannot see"},
+		{remove, scale, "an UPDATE cannot see"},
+		{remove, other, ""},
+		{other, scale, ""},
+		{insert, scale, ""},
+		{scale, insert, ""},
+	} {
+		s.MustExec("BEGIN;" + c[0])
+		_, err := s.Exec(c[1])
+		s.MustExec("COMMIT")
+		if (err == nil) != (c[2] == "") || err != nil && !strings.Contains(err.Error(), c[2]) {
+			t.Errorf("%s %s: got %v, want %q", c[0], c[1], err, c[2])
+		}
+		s.expect(t, "SELECT count(*) FROM proposal WHERE error IS NOT NULL", "0") // the earlier statement can commit
+		s.MustExec("DELETE FROM proposal")
+	}
+
+	s.MustExec("CREATE TABLE button (n); CREATE TRIGGER button AFTER INSERT ON button BEGIN " + scale + relabel + other + "END")
+	s.MustExec("INSERT INTO button VALUES (1)")
+	s.expect(t, "SELECT verb FROM proposal ORDER BY id", "update", "update", "delete")
 }
 
 // expectFailure runs statements in a trigger, so that an error leaves no proposal of an earlier one.

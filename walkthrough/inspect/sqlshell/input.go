@@ -120,6 +120,6 @@ func await(ctx context.Context, read func() (string, error)) (string, error) {
 	case err := <-done:
 		return line, err
 	case <-ctx.Done():
-		return "", interruptedError{ctx.Err()}
+		return "", interruptedError{cause: ctx.Err()}
 	}
 }

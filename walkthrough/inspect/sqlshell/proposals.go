@@ -41,6 +41,7 @@ func (s *Shell) write(ctx context.Context, statement string) (result, error) {
 		changed = true
 		if change.Op == sqlite3.SQLITE_INSERT && change.DatabaseName == "main" && change.TableName == "proposal" {
 			added = append(added, change.NewRowID)
+			s.file.lastProposal = change.NewRowID
 		}
 	})
 	if err != nil {
@@ -58,8 +59,8 @@ func (s *Shell) write(ctx context.Context, statement string) (result, error) {
 	return r, nil
 }
 
-// refuseDeletions follows each statement. Once one has failed, it refuses the deletions of the open transaction, which
-// the server cannot see yet.
+// refuseDeletions follows each statement. Once one has failed, it refuses the open transaction, which the server cannot
+// see yet, if that deletes anything.
 func (s *Shell) refuseDeletions(ctx context.Context, failed bool) error {
 	if !failed && !s.file.failed {
 		return nil
@@ -74,8 +75,9 @@ func (s *Shell) refuseDeletions(ctx context.Context, failed bool) error {
 	list, _ := json.Marshal(s.file.proposals) // cannot fail
 	_, err := s.file.Conn.ExecContext(ctx, `
 		UPDATE main.proposal SET status = 'refused', error = 'not applied, because a statement of its transaction failed'
-		WHERE id IN (SELECT e.value FROM json_each(?) AS e) AND status = 'pending'
-			AND (verb = 'delete' OR command GLOB 'DELETE *')`, string(list))
+		WHERE id IN (SELECT e.value FROM json_each(?1) AS e) AND status = 'pending' AND EXISTS (
+			SELECT * FROM main.proposal WHERE id IN (SELECT e.value FROM json_each(?1) AS e)
+				AND (verb = 'delete' OR command GLOB 'DELETE *'))`, string(list))
 	if err != nil {
 		s.rollBack(ctx)
 		return fmt.Errorf("the transaction was rolled back, because its deletions could not be refused: %w", err)
@@ -88,6 +90,13 @@ func (s *Shell) rollBack(ctx context.Context) {
 	_, _ = s.file.Conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK")
 	s.file.proposals = nil
 	s.file.failed = false
+}
+
+// hasLastProposal reports, after a rollback, whether the interruption came too late for the last write.
+func (s *Shell) hasLastProposal(ctx context.Context) (committed bool) {
+	const query = "SELECT EXISTS (SELECT * FROM main.proposal WHERE id = ?)"
+	return s.file.lastProposal != 0 &&
+		(s.file.Conn.QueryRowContext(context.WithoutCancel(ctx), query, s.file.lastProposal).Scan(&committed) != nil || committed)
 }
 
 // onChange sets the function that SQLite calls for each changed row of a table, or removes it.
@@ -117,6 +126,9 @@ func (s *Shell) reportProposals(ctx context.Context) error {
 	s.file.proposals = nil
 	s.file.unannounced = false
 	outcomes, waitErr := s.awaitOutcomes(ctx, ids)
+	if waitErr == nil {
+		s.file.lastProposal = 0
+	}
 	if len(outcomes) == 0 {
 		return waitErr
 	}
@@ -160,7 +172,7 @@ func (o outcome) note() string {
 
 // inTransaction tries to begin one, which takes no lock. The driver has no other way to tell.
 func (s *Shell) inTransaction(ctx context.Context) bool {
-	_, err := s.file.Conn.ExecContext(ctx, "BEGIN; ROLLBACK")
+	_, err := s.file.Conn.ExecContext(context.WithoutCancel(ctx), "BEGIN; ROLLBACK")
 	return err != nil
 }
 

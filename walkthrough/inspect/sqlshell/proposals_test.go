@@ -1,8 +1,15 @@
 package sqlshell_test
 
 import (
+	"context"
+	"errors"
+	"io"
 	"strings"
+	"sync"
 	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"kuberow/sqlstore/storetest"
 	"kuberow/walkthrough/inspect/sqlshell"
@@ -72,5 +79,29 @@ func TestATransactionWithAFailedStatementDeletesNothing(t *testing.T) {
 			t.Errorf("%s: the proposals are %q, %v; want %q", script, out.String(), err, want)
 		}
 		_ = s.Close()
+	}
+}
+
+func TestAnInterruptedWaitDoesNotClaimARollback(t *testing.T) {
+	store := storetest.Open(t) // its lock looks like a running server
+	s, err := sqlshell.Open(store.Path(), io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = s.Close() }()
+	ctx, cancel := context.WithCancel(t.Context())
+	var waiting sync.WaitGroup
+	defer waiting.Wait()
+	defer cancel()
+	waiting.Go(func() {
+		defer cancel()
+		_ = wait.PollUntilContextCancel(ctx, 10*time.Millisecond, false, func(ctx context.Context) (bool, error) {
+			ids, err := store.PendingProposals(ctx)
+			return len(ids) > 0, err
+		})
+	})
+	err = s.Run(ctx, "INSERT INTO proposal (key, value) VALUES ('/a', '{}')")
+	if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "the writes are committed") {
+		t.Errorf("got %v", err)
 	}
 }

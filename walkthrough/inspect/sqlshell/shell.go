@@ -43,6 +43,8 @@ type database struct {
 	proposals   []int64 // the IDs that this connection has added, and not yet reported
 	unannounced bool    // some are new, and wait for a COMMIT
 	failed      bool    // a statement of the open transaction has failed
+
+	lastProposal int64 // the newest ID without a reported outcome, even if its statement returned an error
 }
 
 // Open opens the file. Statements wait up to 30 s for the server's own writes.
@@ -79,14 +81,26 @@ func (s *Shell) Run(ctx context.Context, statement string) error {
 	err := run(ctx, statement)
 	if err != nil && ctx.Err() != nil {
 		s.rollBack(ctx)
-		return interruptedError{ctx.Err()}
+		err = interruptedError{cause: ctx.Err(), committed: s.hasLastProposal(ctx)}
+	}
+	if len(s.file.proposals) == 0 {
+		s.file.lastProposal = 0
 	}
 	return err
 }
 
-type interruptedError struct{ cause error }
+type interruptedError struct {
+	cause     error
+	committed bool
+}
 
-func (interruptedError) Error() string   { return "interrupted; any open transaction was rolled back" }
+func (e interruptedError) Error() string {
+	if e.committed {
+		return "interrupted; the writes are committed, so look in the table proposal before you retry"
+	}
+	return "interrupted; any open transaction was rolled back"
+}
+
 func (e interruptedError) Unwrap() error { return e.cause }
 
 func (s *Shell) script(ctx context.Context, script string) error {
