@@ -28,7 +28,7 @@ apiVersion: v1
 kind: Pod
 metadata: {name: bare}
 spec:
-  initContainers: [{name: setup, image: "x:1", env: []}]
+  initContainers: [{name: setup, image: "x:1", command: [sh, -c, "exit 0"], env: []}]
   containers: [{name: main, image: "x:1"}, {name: side, image: "y:1"}]
 ---
 apiVersion: v1
