@@ -103,7 +103,7 @@ func (s *Shell) writeCSV(out *bytes.Buffer, r result, cell func(any) string) err
 	}
 	lines := r.texts(format)
 	w := csv.NewWriter(out)
-	if s.NoHeader {
+	if s.NoHeader || r.isContinued {
 		lines = lines[1:]
 	}
 	for i, line := range lines {
@@ -132,7 +132,15 @@ func writeJSON(out *bytes.Buffer, r result) error {
 		}
 		objects[n] = "{" + strings.Join(fields, ",") + "}"
 	}
-	_, err := fmt.Fprintf(out, "[%s]\n", strings.Join(objects, ",\n"))
+	begin := "["
+	if r.isContinued {
+		begin = ",\n"
+	}
+	end := "]\n"
+	if r.hasMore {
+		end = ""
+	}
+	_, err := fmt.Fprint(out, begin, strings.Join(objects, ",\n"), end)
 	return err
 }
 

@@ -230,7 +230,7 @@ func (s *Shell) readOutcomes(ctx context.Context, ids []int64) (map[int64]outcom
 	list, _ := json.Marshal(ids) // cannot fail
 	rows, err := s.file.Conn.QueryContext(ctx, `
 		SELECT id, key, status, coalesce(error, ''), coalesce(value, patch) IS NULL, revision IS NULL AND key GLOB '/*'
-		FROM main.proposal NATURAL LEFT JOIN (SELECT NULL AS patch, 0 AS revision) -- older files lack these columns
+		FROM main.proposal NATURAL LEFT JOIN (SELECT NULL AS patch) NATURAL LEFT JOIN (SELECT 0 AS revision) -- older files lack them
 		WHERE id IN (SELECT e.value FROM json_each(?) AS e)`, string(list))
 	if err != nil {
 		return nil, err

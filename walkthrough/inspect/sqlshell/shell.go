@@ -129,7 +129,7 @@ func (s *Shell) script(ctx context.Context, script string) error {
 // execute runs one of the user's statements.
 func (s *Shell) execute(ctx context.Context, statement string) (r result, err error) {
 	if sqlquery.IsSelect(statement) {
-		return s.query(ctx, statement)
+		return s.stream(ctx, statement)
 	}
 	err = s.file.Write(statement, func() error {
 		r, err = s.write(ctx, statement)
@@ -142,6 +142,8 @@ func (s *Shell) execute(ctx context.Context, statement string) (r result, err er
 type result struct {
 	columns []string
 	rows    [][]any
+
+	isContinued, hasMore bool // of a part of a long result
 }
 
 func (s *Shell) query(ctx context.Context, statement string, args ...any) (result, error) {

@@ -23,6 +23,8 @@ import (
 	"kuberow/tables"
 )
 
+var errNUL = errors.New("the statement contains a NUL byte") // SQLite would ignore the rest
+
 // Limits bound the result of a SELECT. Zero means no limit.
 type Limits struct {
 	Rows     int // further rows are omitted, so request one more to detect them
@@ -70,7 +72,7 @@ func Query(ctx context.Context, conn *sql.Conn, statement string, scan func(*sql
 
 func run(ctx context.Context, conn *sql.Conn, text string, l Limits, scan func(*sql.Rows) error, args []any) error {
 	if strings.ContainsRune(text, 0) {
-		return errors.New("the statement contains a NUL byte") // SQLite would ignore the rest
+		return errNUL
 	}
 	return tables.Run(ctx, conn, text, args, func(text string) error { return execute(ctx, conn, text, l, scan, args) })
 }
