@@ -37,6 +37,8 @@ FROM (
     LEFT JOIN json_each(p.json, '$.status.conditions') AS ready ON ready.value ->> '$.type' = 'Ready'
     LEFT JOIN json_each((SELECT json_group_array(key) FROM (
       SELECT key FROM unready_nodes WHERE key = '/registry/minions/' || p.node AND condition = 'Ready'
+        -- A pod that has ended by itself would be no better on a working node.
+        AND (phase <> 'Failed' OR p.json ->> '$.status.reason' IS NOT NULL OR p.json GLOB '*"DisruptionTarget"*')
       UNION ALL
       SELECT key FROM live WHERE key GLOB '/registry/minions/*' AND p.node IS NULL
         AND (SELECT count(*) FROM unready_nodes WHERE condition = 'Ready')
@@ -52,6 +54,14 @@ FROM (
   FROM deleting_objects AS d LEFT JOIN json_each(iif(kind = 'Namespace',
     (SELECT json_group_array(key) FROM deleting_objects WHERE namespace = d.name),
     json_array('/registry/minions/' || (d.json ->> '$.spec.nodeName')))) AS source
+
+  UNION ALL
+  -- A deletion in the foreground needs that of the object's dependents.
+  SELECT d.key, 'Terminating', dependent.key, overdue_seconds
+  FROM deleting_objects AS d CROSS JOIN owner AS dependent ON dependent.uid = d.json ->> '$.metadata.uid'
+    CROSS JOIN all_objects AS o ON o.key = dependent.key, json_each(o.json, '$.metadata.ownerReferences') AS reference
+  WHERE d.json -> '$.metadata.finalizers' GLOB '*"foregroundDeletion"*'
+    AND reference.value ->> '$.uid' = dependent.uid AND reference.value ->> '$.blockOwnerDeletion'
 
   UNION ALL
   SELECT l.key, 'not ' || lower(type), NULL, {{waited changed}}

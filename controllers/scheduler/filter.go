@@ -83,7 +83,8 @@ func (c *cluster) place(p *corev1.Pod) decision {
 		return decision{why: alike.refusal, heard: alike.heard} // as the one before it
 	}
 	if n := c.named(nominated); n != nil && c.filter(q, n, alike) == nil {
-		return decision{node: n, question: q} // others made room for it there
+		// Others made room for it there, so no other node is asked.
+		return decision{node: n, question: q, heard: c.hear(nil, []*nodeState{n}, nil)}
 	}
 	fit := c.feasibleNodes(q, alike)
 	verdicts := c.verdicts

@@ -21,9 +21,9 @@ func (c *cluster) hear(verdicts []*verdict, fit []*nodeState, scores []float64) 
 		return nil
 	}
 	heard := make(map[string]any, len(c.nodes))
-	for i, n := range c.nodes {
-		if no := verdicts[i]; no != nil {
-			heard[n.node.Name] = strings.Join(no.reasons, ", ")
+	for i, no := range verdicts {
+		if no != nil {
+			heard[c.nodes[i].node.Name] = strings.Join(no.reasons, ", ")
 		}
 	}
 	for i, n := range fit {

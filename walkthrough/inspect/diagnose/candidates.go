@@ -45,7 +45,7 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 	deleted := map[string][]byte{}
 	for _, v := range versions {
 		v.object = fielddiff.Decode(v.After)
-		v.differences = differences(fielddiff.Decode(v.Before), v.object, innermost)
+		v.differences = slices.DeleteFunc(differences(fielddiff.Decode(v.Before), v.object, innermost), shortensGrace)
 		if v.Change == "updated" && !v.IsLost && slices.ContainsFunc(v.differences, isBinding) {
 			v.differences = nil
 		}
@@ -63,6 +63,11 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 
 // isBinding recognizes the scheduler's write, which is a step of every pod's start and not an edit.
 func isBinding(d difference) bool { return d.field == "spec.nodeName" && d.was == nil }
+
+// shortensGrace recognizes a repeated deletion, such as the kubelet's. Only the first one is the request.
+func shortensGrace(d difference) bool {
+	return d.field == "metadata.deletionTimestamp" && d.was != nil && d.now != nil
+}
 
 // isAssigned recognizes what differs between two pods from one manifest: the node, and the token's volume.
 func isAssigned(d difference) bool {

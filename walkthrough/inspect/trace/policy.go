@@ -20,7 +20,8 @@ func (t *tracer) deliver(endpoints ...netip.AddrPort) {
 	})
 }
 
-// tryEach reports the first endpoint that fails, or else the first that lacks input, or else the first.
+// tryEach reports the first endpoint that fails, or else the first that lacks input or has an unknown step, or else the
+// first.
 func (t *tracer) tryEach(endpoints []netip.AddrPort, check func(*tracer, netmodel.Flow)) {
 	var shown Result
 	failures := 0
@@ -33,7 +34,8 @@ func (t *tracer) tryEach(endpoints []netip.AddrPort, check func(*tracer, netmode
 		}
 		check(&attempt, flow)
 		failed := !attempt.result.OK()
-		isWorse := failed || attempt.result.LacksInput && !shown.LacksInput
+		isWorse := failed || attempt.result.LacksInput && !shown.LacksInput ||
+			attempt.result.hasUnknownStep() && !shown.hasUnknownStep()
 		if i == 0 || isWorse && failures == 0 {
 			shown = attempt.result
 		}

@@ -71,6 +71,10 @@ type Result struct {
 	LacksInput bool // a step is Unknown because of what an import lacks
 }
 
+func (r Result) hasUnknownStep() bool {
+	return slices.ContainsFunc(r.Steps, func(s Step) bool { return s.Outcome == Unknown })
+}
+
 // OK reports whether no step failed, whichever endpoint is chosen.
 func (r Result) OK() bool {
 	return !slices.ContainsFunc(r.Steps, func(s Step) bool { return s.Outcome == Failed })
