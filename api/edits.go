@@ -88,11 +88,7 @@ func (a *attempt) updateObject(ctx context.Context, to place) error {
 		if nestedField(edited, "metadata.resourceVersion") == nil { // one that the statement set is its own precondition
 			edited.SetResourceVersion(fmt.Sprint(current.ModRevision))
 		}
-		body, err := json.Marshal(edited.Object)
-		if err != nil {
-			return fmt.Errorf("encode the object: %w", err)
-		}
-		if err = a.send(ctx, method, to.path(to.name), body); !apierrors.IsConflict(err) || n == putAttempts {
+		if err = a.sendEdit(ctx, method, to, edited); !apierrors.IsConflict(err) || n == putAttempts {
 			return markConflict(err)
 		}
 	}
@@ -136,9 +132,12 @@ func (a *attempt) rebaseValue(
 	}
 	if !restores {
 		a.check = rejectIgnored(base, edited)
+		a.subresource = subresourceFor(to, base, edited)
 	}
-	if err := keepFixedFields(to, base, edited, restores); err != nil {
-		return nil, err
+	if a.subresource == "" {
+		if err := keepFixedFields(to, base, edited, restores); err != nil {
+			return nil, err
+		}
 	}
 	merged, conflicts := fielddiff.Merge(base.Object, edited.Object, now.Object)
 	if len(conflicts) > 0 {

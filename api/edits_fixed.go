@@ -19,7 +19,7 @@ import (
 // A fixedField is one that a PUT of the object cannot change.
 type fixedField struct{ path, reason string }
 
-const statusReason = "the API server ignores it except on the status subresource, which controllers write"
+const statusReason = "it has a subresource of its own, so write it in an UPDATE that changes nothing else"
 
 func fixedFields(to place) []fixedField {
 	const identity = "it identifies the object; INSERT a copy, and DELETE the original"

@@ -36,8 +36,8 @@ import (
 //
 // proposals_batch.go decides what a refusal means for the other rows.
 
-// proposalAgent names these requests in request.agent.
-const proposalAgent = "proposal"
+// ProposalAgent names these requests in request.agent.
+const ProposalAgent = "proposal"
 
 // putAttempts is how often a PUT is tried while other clients write between its read and its write.
 const putAttempts = 5

@@ -31,7 +31,9 @@ type attempt struct {
 	resumed  bool               // the proposal may have been tried before
 	check    func([]byte) error // see rest.Proposal
 	response []byte             // the body of the last successful response
-	creates  bool               // whether that request was a POST
+	creates  bool               // whether that request created an object
+
+	subresource string // of an update; see subresourceFor
 }
 
 // compact gives up the history before a revision.
@@ -48,7 +50,7 @@ func (a *attempt) compact(ctx context.Context) error {
 	}
 	_, err := a.server.Proposer.Propose(ctx, &sqlstore.Command{
 		Request: sqlstore.Request{
-			At: a.server.Clock().UnixNano(), User: "system:admin", Agent: proposalAgent, Verb: "compact",
+			At: a.server.Clock().UnixNano(), User: "system:admin", Agent: ProposalAgent, Verb: "compact",
 		},
 		Compact: &sqlstore.Compact{Revision: revision},
 	})
@@ -82,10 +84,8 @@ func (a *attempt) carryOut(ctx context.Context) error {
 		return a.updateObject(ctx, to)
 	case a.Verb != "":
 		return fmt.Errorf("unknown verb %q", a.Verb)
-	case a.Patch.Valid && hasStatusSubresource(to) && decodeObject([]byte(a.Patch.String)).Object["status"] != nil:
-		return errors.New("status cannot be changed: " + statusReason)
 	case a.Patch.Valid:
-		return a.send(ctx, http.MethodPatch, to.path(to.name), []byte(a.Patch.String))
+		return a.sendPatch(ctx, to)
 	}
 	for n := 1; ; n++ { // the row names no version, so the last writer wins
 		if err = a.put(ctx, to); !apierrors.IsConflict(err) || n == putAttempts {
@@ -136,13 +136,13 @@ func (a *attempt) send(ctx context.Context, method, path string, body []byte) er
 	if method == http.MethodPatch {
 		contentType = string(types.MergePatchType)
 	}
-	req.Header = http.Header{"User-Agent": {proposalAgent}, "Accept": {"application/json"}, "Content-Type": {contentType}}
+	req.Header = http.Header{"User-Agent": {ProposalAgent}, "Accept": {"application/json"}, "Content-Type": {contentType}}
 	maps.Copy(req.Header, a.header)
 	r := &recording{header: http.Header{}}
 	a.server.AsAdmin().ServeHTTP(r, req)
 	if slices.Contains([]int{http.StatusOK, http.StatusCreated, http.StatusAccepted}, r.code) {
 		a.response = r.body.Bytes()
-		a.creates = method == http.MethodPost
+		a.creates = method == http.MethodPost && a.subresource == ""
 		return nil
 	}
 	var status metav1.Status

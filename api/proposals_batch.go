@@ -133,8 +133,12 @@ func (a *attempt) refusal(err error) (*sqlstore.Outcome, error) {
 
 // refuse finishes all rows that are left. It uses one transaction, so that none is applied after a crash.
 func (b *batch) refuse(ctx context.Context, cause sqlstore.Outcome) error {
-	// Plain sqlite3 has returned by now. The reason stays out of the log, because it may quote a Secret.
-	b.server.Logger.Warn("refused an SQL write; see the table proposal", "id", cause.ID, "key", cause.Key)
+	shown := cause.Refusal
+	if strings.HasPrefix(cause.Key, "/registry/secrets/") {
+		shown = "see the table proposal, because the reason may quote the Secret"
+	}
+	// Plain sqlite3 has returned by now, so its user sees no other error.
+	b.server.Logger.Warn("refused an SQL write", "proposal", cause.ID, "key", cause.Key, "reason", shown)
 	reason := fmt.Sprintf("not applied, because proposal %d was refused (%.200s)", cause.ID, cause.Refusal)
 	cause.Refusal += b.appliedWrites()
 	outcomes := []sqlstore.Outcome{cause}

@@ -66,8 +66,11 @@ func (e *earlierRows) try(ctx context.Context, a *attempt) error {
 		e.need(e.definitions...)
 		return nil
 	}
+	if to.resource == nil && a.Key != CompactKey && a.server.awaitDefinitions(ctx) {
+		to, _ = a.server.target(a.Proposal)
+	}
 	if to.resource == nil {
-		return a.carryOut(ctx) // reports why, unless it only has to wait for a CRD
+		return a.carryOut(ctx) // reports why
 	}
 	if a.Verb == "delete" {
 		err := a.carryOut(ctx)

@@ -54,7 +54,6 @@ func TestCertainRefusalsAreSQLErrors(t *testing.T) {
 		{"UPDATE labels SET value = NULL", "cannot be NULL"},
 
 		{set("'$.spec.a', hex(zeroblob(800000))"), "too large"},
-		{set("'$.status.replicas', 3"), "status cannot be changed"},
 		{insert("apps/v1", "Deployment", `"name":"web"`), "already exists"},
 		{insert("v1", "Pod", `"name":"p"`) + insert("v1", "Pod", `"name":"p","namespace":"default"`), "already exists"},
 		{insert("v1", "Pod", elsewhere), "namespace does not exist"},

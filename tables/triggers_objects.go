@@ -25,8 +25,7 @@ func objectTriggers() []View {
 			"INSERT INTO proposal (command, verb, value, key) SELECT 'INSERT INTO all_objects', 'create', j, key"+fromNew),
 		trigger(view, "edit", "UPDATE", changed+noUserTrigger(view, "UPDATE"),
 			reject("UPDATE "+view, rejectEncrypted("OLD.json"), requireObject),
-			propose("UPDATE "+view, "update", "OLD.key", "base, value", "id, json("+newJSON+")"),
-			reject("UPDATE "+view, rejectStatus)),
+			propose("UPDATE "+view, "update", "OLD.key", "base, value", "id, json("+newJSON+")")),
 		trigger(view, "remove", "DELETE", noUserTrigger(view, "DELETE"),
 			propose("DELETE FROM "+view, "delete", "OLD.key", "uid", "uid")),
 	}
@@ -60,16 +59,6 @@ func rejectEncrypted(object string) string {
 // definitions selects the value of each CRD.
 const definitions = `SELECT value AS crd FROM live JOIN kv USING (id)
       WHERE live.key GLOB '/registry/apiextensions.k8s.io/customresourcedefinitions/*' AND json_valid(value)`
-
-// rejectStatus fails an edit of nothing but a status that the API server ignores. It does so for every kind but a
-// custom resource without the status subresource.
-const rejectStatus = `SELECT RAISE(FAIL,
-    'status cannot be changed: the API server ignores it except on the status subresource, which controllers write')
-  FROM (SELECT json(` + newJSON + `) AS j)
-  WHERE j <> json(OLD.json) AND json_remove(j, '$.status') = json_remove(OLD.json, '$.status')
-    AND NOT EXISTS (SELECT * FROM (` + definitions + `), json_each(crd, '$.spec.versions') AS v
-      WHERE json_extract(crd, '$.metadata.name') = OLD.resource || '.' || OLD.api_group
-        AND json_type(v.value, '$.subresources.status') IS NULL);`
 
 // rejectName rejects a name that is taken and a namespace that is missing.
 //

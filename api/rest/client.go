@@ -131,6 +131,9 @@ func (c client) op(ctx context.Context, verb string, w *kinds.Write) (*op, error
 	o.patient = c.part == nil
 	o.manager, o.unmanaged, o.Cause, o.DryRun = managerOf(cmp.Or(w.Manager, w.Agent)), w.Unmanaged, w.Cause, w.DryRun
 	o.admitted = w.SkipAdmission || c.of == res // an eviction was admitted as such, and with it what it does to the pod
+	if c.of == res && w.Subresource == "binding" { // the request's only write
+		o.proposal = ProposalFrom(ctx)
+	}
 	if c.part != nil || system(w.User) {
 		return o, nil
 	}

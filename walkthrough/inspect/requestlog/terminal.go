@@ -64,6 +64,7 @@ func (t *Terminal) Follow(ctx context.Context, c Cluster) {
 // Served tells of a request.
 func (t *Terminal) Served(r api.Served) {
 	foreign := (!strings.HasPrefix(r.User, "system:") || r.User == user.Anonymous) && r.Resource && r.Verb != "watch"
+	foreign = foreign || r.Agent == api.ProposalAgent && r.Revision != 0 // a refusal has a log line, with its reason
 	if !foreign && !t.All {
 		return
 	}
