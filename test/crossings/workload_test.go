@@ -217,7 +217,7 @@ func (r *run) container(name string) fields {
 	}[name]
 	// The simulator resumes a trivial command after a restart, and interrupts any other script.
 	if r.runsScripts && r.oneIn(2) {
-		script = "ls / >/dev/null; " + script
+		script = "echo a | cat >/dev/null; " + script
 	}
 	return fields{"name": name, "image": r.image, "command": []string{"sh", "-c", script}}
 }
