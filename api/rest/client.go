@@ -130,7 +130,7 @@ func (c client) op(ctx context.Context, verb string, w *kinds.Write) (*op, error
 	o.CountedAt = w.CountedAt
 	o.patient = c.part == nil
 	o.manager, o.unmanaged, o.Cause, o.DryRun = managerOf(cmp.Or(w.Manager, w.Agent)), w.Unmanaged, w.Cause, w.DryRun
-	o.admitted = w.SkipAdmission || c.of == res // an eviction was admitted as such, and with it what it does to the pod
+	o.admitted = w.SkipAdmission || c.of == res    // an eviction was admitted as such, and with it what it does to the pod
 	if c.of == res && w.Subresource == "binding" { // the request's only write
 		o.proposal = ProposalFrom(ctx)
 	}
