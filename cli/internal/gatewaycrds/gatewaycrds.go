@@ -68,11 +68,11 @@ func upgrade(ctx context.Context, client *rest.RESTClient, crd *unstructured.Uns
 		return "", err
 	}
 	release := crd.GetAnnotations()[consts.BundleVersionAnnotation]
-	installed, err := version.ParseSemantic(existing.Annotations[consts.BundleVersionAnnotation])
+	installed, _ := version.ParseSemantic(existing.Annotations[consts.BundleVersionAnnotation]) // nil without a release
 	switch {
-	case err == nil && installed.AtLeast(version.MustParseSemantic(release)):
+	case installed != nil && installed.AtLeast(version.MustParseSemantic(release)):
 		return "already exists", nil
-	case err != nil || !slices.Equal(specManagers(&existing), []string{Manager}):
+	case installed == nil || !slices.Equal(specManagers(&existing), []string{Manager}):
 		return "already exists, and was not upgraded to " + release + ", because another client has defined it", nil
 	}
 	crd.SetResourceVersion(existing.ResourceVersion) // the decision holds only for this version

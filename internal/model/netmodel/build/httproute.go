@@ -243,7 +243,7 @@ func (r *httpRoute) targets(rule gatewayv1.HTTPRouteRule) (targets []netmodel.Ta
 		}
 		targets = append(targets, target)
 	}
-	if rule.Timeouts != nil || rule.SessionPersistence != nil {
+	if rule.Timeouts != nil || rule.SessionPersistence != nil { //nolint:staticcheck // experimental CRDs have it
 		unsupported = "setting timeouts or sessionPersistence"
 	}
 	return targets, cmp.Or(unsupported, unsupportedRetry)
