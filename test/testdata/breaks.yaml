@@ -13,3 +13,8 @@
   example: kuberow import --data-dir copy dump.yaml
   prints: (not known to be complete)
   row: A working object is not reported as missing
+
+- page: docs/gateway.md
+  example: kuberow kubectl get gateway
+  prints: edge   kuberow   10.96.
+  row: With `--deterministic`, addresses and names that are generated afterward differ
