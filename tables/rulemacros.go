@@ -65,11 +65,6 @@ var ruleMacros = map[string]macro{
       "controllers", "jobs", "cronjobs", "pods"]') AS r_ CROSS JOIN live AS l_
     WHERE l_.key BETWEEN printf('/registry/%s/%s/', r_.value, %1) AND printf('/registry/%s/%s0', r_.value, %1))`},
 
-	// {{stopped WORKLOAD; OTHERWISE}}: a sentence that names a stopped controller of the workload, if there is one.
-	"stopped": {2, `coalesce((SELECT printf('The %s is stopped; run kuberow controllers start %s.', c_.name, c_.name)
-      FROM controller AS c_ WHERE NOT c_.running AND c_.name IN ({{upto %1; '/'}} || '-controller',
-        iif(%1 GLOB 'deployment/*', 'replicaset-controller', NULL))), %2)`},
-
 	// {{identity FIELDS}}: the last two arguments of a json_set that adds an identity to a rule's suspects.
 	"identity": {1, "'$.identity', json_object(%1)"},
 

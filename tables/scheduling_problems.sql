@@ -112,8 +112,6 @@ SELECT 'not-scheduled' AS rule, key, 'Pending' AS symptom,
   CASE
     WHEN json ->> '$.spec.schedulingGates[0].name' IS NOT NULL THEN printf(
       'The pod is not scheduled until its gate %s is removed.', json ->> '$.spec.schedulingGates[0].name')
-    WHEN json ->> '$.spec.schedulerName' IN (SELECT name FROM controller WHERE NOT running)
-      THEN 'No scheduler has looked at the pod. The scheduler is stopped; run kuberow controllers start scheduler.'
     ELSE printf('No scheduler has looked at the pod. The scheduler %s is likely not running, or not authorized.',
       json ->> '$.spec.schedulerName')
   END AS cause,

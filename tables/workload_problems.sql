@@ -132,8 +132,8 @@ WHERE c.value ->> '$.reason' = 'ReplicaSetCreateError'
 UNION ALL
 -- A controller records the generation of each spec that it has acted on.
 SELECT 'not-reconciled' AS rule, w.key, printf('%d of %d pods are ready', ready, desired) AS symptom,
-  'No controller has acted on its last change. '
-    || {{stopped w.workload; 'The controller manager is likely not running, or not authorized.'}} AS cause,
+  'No controller has acted on its last change. The controller manager is likely not running, or not authorized.'
+    AS cause,
   json_set('{}', {{identity 'silent', 'controller'}}) AS suspects,
   'kubectl get pods -n kube-system' AS command
 FROM workload_readiness AS w
@@ -150,9 +150,8 @@ WHERE ready < desired AND EXISTS (SELECT * FROM all_objects AS o
 UNION ALL
 -- The status still counts pods that were deleted. The names of a workload's pods begin with its own.
 SELECT 'not-replaced' AS rule, w.key, printf('%d of %d pods exist', pods.value, desired) AS symptom,
-  'No controller has noticed that pods were deleted. '
-    || {{stopped w.workload; 'The controller manager, or one of its controllers, is likely not running or not authorized.'}}
-    AS cause,
+  'No controller has noticed that pods were deleted. The controller manager, or one of its controllers, is likely '
+    || 'not running or not authorized.' AS cause,
   json_set('{}', {{identity 'silent', 'controller'}}) AS suspects,
   'kubectl get pods -n kube-system' AS command
 FROM workload_readiness AS w,

@@ -111,6 +111,9 @@ func (r *reader) report(ctx context.Context, o Options) (*Report, error) {
 		if !isCulprit && !slices.ContainsFunc(g.symptoms, inScope) {
 			continue
 		}
+		if err := r.nameStoppedController(ctx, &g.first); err != nil {
+			return nil, err
+		}
 		finding, err := r.finding(ctx, g)
 		if err != nil {
 			return nil, err
