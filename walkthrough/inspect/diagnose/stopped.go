@@ -30,6 +30,7 @@ func (r *reader) nameStoppedController(ctx context.Context, p *problem) error {
 	if len(stopped) > 0 {
 		observation, _, _ := strings.Cut(p.Cause, ". ")
 		p.Cause = fmt.Sprintf("%s. The %s is stopped; run kuberow controllers start %[2]s.", observation, stopped[0])
+		p.Command = "kuberow controllers list"
 		p.Certain = true
 	}
 	return err
