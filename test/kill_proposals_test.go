@@ -134,7 +134,9 @@ func (b *bursts) lockUntil(done func()) {
 func (b *bursts) write() {
 	b.awaitPending(0)
 	tx := b.db.MustBegin()
-	invalid := b.random.IntN(3) == 0
+	tx.MustExec(`DELETE FROM configmaps WHERE name IN (SELECT name FROM all_objects
+		WHERE name GLOB 'burst-*' AND json ->> '$.data.token' % 4 = ?)`, b.random.IntN(4))
+	invalid := b.random.IntN(5) == 0 // refuses the whole burst
 	for _, counter := range b.random.Perm(counters) {
 		var rows []string
 		for range 2 + b.random.IntN(3) {
@@ -153,8 +155,6 @@ func (b *bursts) write() {
 		}
 		tx.MustExec(increment, fmt.Sprint("counter-", counter))
 	}
-	tx.MustExec(`DELETE FROM configmaps WHERE name IN (SELECT name FROM all_objects
-		WHERE name GLOB 'burst-*' AND json ->> '$.data.token' % 4 = ?)`, b.random.IntN(4))
 	e2e.Must(b.t, tx.Commit())
 }
 
