@@ -47,7 +47,7 @@ var conclusions = map[string]map[string]string{
 	},
 	"5-conflicts": {
 		"replace -f ana.yaml": `Conflict`,
-		"AS owns_replicas":    `pipeline\|0\nautoscaler\|1\n`,
+		"FROM field_owners":   `^spec.replicas\|autoscaler\|Update\nspec.selector\|pipeline\|`,
 		"head -1":             `conflict with "autoscaler"`,
 		"AS tea":              `^\d+\|3\n\d+\|4\n\d+\|3\n$`,
 	},
