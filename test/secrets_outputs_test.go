@@ -37,7 +37,7 @@ var serverOutputs = []secretOutput{
 	{"audit log", "", "audit.log", "secrets/vault", showsNeither},
 	{"events and status", "kuberow kubectl get events,pods -o yaml", "", "Unhealthy", showsPrinted},
 	{"journal", "kuberow ssh node-1 journalctl -u kubelet", "", "Unhealthy", showsPrinted},
-	{"import", "kuberow import --data-dir imported --kubeconfig .kuberow/kubeconfig", "imported", "vault", showsPrinted},
+	{"import", "kuberow import --data-dir imported --kubeconfig .kuberow/kubeconfig", "imported", "vault", showsNeither},
 }
 
 // derivedOutputs are searched only without encryption. With it, they either read a data directory that has no value,
