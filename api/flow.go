@@ -13,6 +13,8 @@ import (
 	"k8s.io/apiserver/pkg/util/flowcontrol/fairqueuing/queueset"
 	flowmetrics "k8s.io/apiserver/pkg/util/flowcontrol/metrics"
 	flowrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
+
+	"kuberow/api/wire"
 )
 
 // API Priority and Fairness (KEP-1040). A FlowSchema names the priority level of a request. There it takes seats, or
@@ -39,7 +41,7 @@ func newGate(s *Server) *gate {
 	inside := http.HandlerFunc(s.inside)
 	long := func(_ *http.Request, info *request.RequestInfo) bool { return longRunning(info) }
 	if !s.PriorityAndFairness {
-		return &gate{Handler: filters.WithMaxInFlightLimit(inside, s.MaxInflight, s.MaxMutatingInflight, long), debug: http.HandlerFunc(notFound)}
+		return &gate{Handler: filters.WithMaxInFlightLimit(inside, s.MaxInflight, s.MaxMutatingInflight, long), debug: http.HandlerFunc(wire.NotFound)}
 	}
 	config := newFlowConfig(s.Store)
 	controller := flowcontrol.NewTestable(flowcontrol.TestableConfig{ // New's values, but for FoundToDangling

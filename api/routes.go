@@ -69,7 +69,7 @@ func (s *Server) allRoutes() http.HandlerFunc {
 			s.gate.debug.ServeHTTP(w, req)
 			return
 		}
-		notFound(w, req)
+		wire.NotFound(w, req)
 	}
 }
 
@@ -91,7 +91,7 @@ func (s *Server) serveAPI(w http.ResponseWriter, req *http.Request) {
 			s.rest.ServeHTTP(w, req)
 			return
 		}
-		notFound(w, req)
+		wire.NotFound(w, req)
 		return
 	}
 	if s.Discovery != nil {
@@ -126,15 +126,6 @@ func (s *Server) groupServed(info *request.RequestInfo) bool {
 // inScope tells whether a custom resource's URL has a namespace where it must; all namespaces together can be read.
 func inScope(r *kinds.Resource, info *request.RequestInfo) bool {
 	return r.Namespaced == (info.Namespace != "") || r.Namespaced && kinds.Verbs[info.Verb].Lists()
-}
-
-// notFound is the answer for a path that is nobody's.
-func notFound(w http.ResponseWriter, _ *http.Request) {
-	h := w.Header()
-	h.Set("Content-Type", "text/plain; charset=utf-8")
-	h.Set("X-Content-Type-Options", "nosniff")
-	w.WriteHeader(http.StatusNotFound)
-	_, _ = w.Write([]byte("404 page not found\n"))
 }
 
 // ownPages are the paths that this package answers itself.

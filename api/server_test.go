@@ -68,12 +68,12 @@ func TestPages(t *testing.T) {
 		"/readyz/etcd":              {200, "ok"},
 		"/readyz?verbose":           {200, "[+]ping ok\n"},
 		"/readyz?verbose&exclude=x": {200, "warn: some health checks cannot be excluded"},
-		"/readyz/nope":              {404, "404 page not found\n"},
-		"/version":                  {200, `"gitVersion": "v1.37.2+kuberow"`},
+		"/readyz/nope":              {404, `"message":"404 page not found"`},
+		"/version":                  {200, `"gitVersion": "v1.38.0+kuberow"`},
 		"/":                         {200, `"/api/v1"`},
-		"/nope":                     {404, "404 page not found\n"},
+		"/nope":                     {404, `"message":"404 page not found"`},
 		"/api/v1/nopes":             {404, "the server could not find the requested resource"},
-		"/apis/none/v1/things":      {404, "404 page not found\n"},
+		"/apis/none/v1/things":      {404, `"message":"404 page not found"`},
 	} {
 		code, body := s.Do("GET", path, "")
 		if code != want.code || !strings.Contains(body, want.body) {

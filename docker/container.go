@@ -94,6 +94,9 @@ func (r *Runtime) containerConfig(c kubelet.ContainerConfig) *container.Config {
 		Healthcheck: &container.HealthConfig{Test: []string{"NONE"}}, // probes are the kubelet's
 		StopTimeout: stopTimeout(c.Pod),
 	}
+	if l := c.Container.Lifecycle; l != nil && l.StopSignal != nil {
+		config.StopSignal = string(*l.StopSignal)
+	}
 	for _, e := range c.Env {
 		config.Env = append(config.Env, e.Name+"="+e.Value)
 	}

@@ -68,7 +68,7 @@ func (f *podFiles) once(ctx context.Context, name string, step func() error) err
 func (f *podFiles) project(ctx context.Context, volume string, files []kubelet.File) error {
 	converted := make([]agent.File, len(files))
 	for i, file := range files {
-		converted[i] = agent.File{Path: file.Path, Data: file.Data, Mode: uint32(file.Mode), GID: int(file.Group)}
+		converted[i] = agent.File{Path: file.Path, Data: file.Data, Mode: uint32(file.Mode), UID: int(file.User), GID: int(file.Group)}
 	}
 	return f.WriteVolume(ctx, path.Join(sandboxVolumes, volume), converted)
 }

@@ -39,6 +39,9 @@ func (r *Runtime) preparePod(ctx context.Context, f *podFiles, pod *corev1.Pod) 
 		if podsupport.FilesInMemory(v.VolumeSource) {
 			mode |= sticky
 		}
+		if v.EmptyDir != nil && v.EmptyDir.Mode != nil {
+			mode = uint32(*v.EmptyDir.Mode)
+		}
 		if fsGroup(pod) != nil {
 			mode |= groupWritable // the directories of each new version inherit the group
 		}

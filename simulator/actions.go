@@ -71,6 +71,8 @@ func (a *action) start() {
 		a.finish(c.pod.host.ProbeGRPC(uint16(a.Port)), false)
 	case !ownHost:
 		a.assume("the host field of a probe or hook")
+	case a.HTTP2 && c.pod.host.LacksHTTP2(uint16(a.Port)):
+		a.finish(fmt.Errorf("Get %q: the server does not speak cleartext HTTP/2", a.Request.URL), true)
 	case a.Request != nil:
 		c.pod.host.ProbeHTTP(a.Request, a.Timeout, a.responded)
 	case a.Port != 0:

@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/model/podspec"
 	"kuberow/simulator/internal/images"
 	"kuberow/simulator/internal/kernel"
 	"kuberow/simulator/internal/vfs"
@@ -159,9 +160,7 @@ func (r *Runtime) Signal(id string) (stopping bool) {
 
 func (c *container) stopSignal() kernel.Signal {
 	if l := c.spec().Lifecycle; l != nil && l.StopSignal != nil {
-		if signal, ok := kernel.ParseSignal(string(*l.StopSignal)); ok {
-			return signal
-		}
+		return kernel.Signal(podspec.SignalNumber(*l.StopSignal))
 	}
 	return cmp.Or(c.image.StopSignal, kernel.SIGTERM)
 }

@@ -36,7 +36,7 @@ func (r *Runtime) installEtcd(config *machine.Config) {
 	r.etcd = &nodeEtcd{Runtime: r}
 	r.plane.OpenData = r.etcd.open
 	r.plane.StoreFiles = r.etcd.storeFiles
-	program := etcdtools.Program(r.etcd, "3.7.0")
+	program := etcdtools.Program(r.etcd, "3.7.3")
 	for _, name := range []string{"etcdctl", "etcdutl"} {
 		config.Programs[name] = program
 		r.plane.EtcdTools["/usr/local/bin/"+name] = program

@@ -41,7 +41,7 @@ func (p *pod) tokenEntries(volume *corev1.ProjectedVolumeSource) (entries []vfs.
 			Path: t.source.Path, Mode: fs.FileMode(ptr.Deref(volume.DefaultMode, 0o644)).Perm(),
 			ModTime: p.created, Lazy: t.read,
 		}
-		if user := p.commonUser(); user != nil {
+		if user := cmp.Or(t.source.User, volume.DefaultUser, p.commonUser()); user != nil {
 			e.UID = int(*user)
 			e.Mode = 0o600
 		}

@@ -154,6 +154,12 @@ func (p *pod) newEmptyDir(m kubelet.Mount) *vfs.Volume {
 			limit = min(limit, e.SizeLimit.Value())
 		}
 	}
+	if e := m.EmptyDir; e != nil && e.Mode != nil {
+		root.Mode = fs.ModeDir | fs.FileMode(*e.Mode).Perm()
+		if *e.Mode&0o1000 != 0 {
+			root.Mode |= fs.ModeSticky
+		}
+	}
 	v := vfs.NewVolume(limit, k.FileQuota())
 	v.Put(root)
 	p.applyFSGroup(v, corev1.FSGroupChangeAlways)
@@ -220,7 +226,7 @@ func (p *pod) projectedEntries(volume string, files []kubelet.File, now time.Tim
 	var leaves []vfs.Entry
 	for _, f := range files {
 		leaves = append(leaves,
-			vfs.Entry{Path: f.Path, Mode: fs.FileMode(f.Mode).Perm(), GID: int(f.Group), ModTime: now, Data: f.Data})
+			vfs.Entry{Path: f.Path, Mode: fs.FileMode(f.Mode).Perm(), UID: int(f.User), GID: int(f.Group), ModTime: now, Data: f.Data})
 	}
 	entries := []vfs.Entry{root}
 	for _, leaf := range append(leaves, p.tokenEntries(source.Projected)...) {

@@ -15,14 +15,14 @@
 --     It is represented in RFC3339 form and is in UTC.\n\nPopulated by the system. Read-only. Null for lists.
 --     More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#metadata
 --   signername | SignerName | string | - | 0
---     Requested signer for the request. It is a qualified name in the form: `scope-hostname.io/name`. If
---     empty, it will be defaulted:\n 1. If it's a kubelet client certificate, it is
---     assigned\n    "kubernetes.io/kube-apiserver-client-kubelet".\n 2. If it's a kubelet serving certificate,
---     it is assigned\n    "kubernetes.io/kubelet-serving".\n 3. Otherwise, it is assigned
+--     signerName is the requested signer for the request. It is a qualified name in the form:
+--     `scope-hostname.io/name`. If empty, it will be defaulted:\n 1. If it's a kubelet client certificate, it
+--     is assigned\n    "kubernetes.io/kube-apiserver-client-kubelet".\n 2. If it's a kubelet serving
+--     certificate, it is assigned\n    "kubernetes.io/kubelet-serving".\n 3. Otherwise, it is assigned
 --     "kubernetes.io/legacy-unknown".\nDistribution of trust for signers happens out of band. You can select
 --     on this field using `spec.signerName`.
 --   requestor | Requestor | string | - | 0
---     Base64-encoded PKCS#10 CSR data
+--     request is Base64-encoded PKCS#10 CSR data
 --   requestedduration | RequestedDuration | string | - | 0
 --     expirationSeconds is the requested duration of validity of the issued certificate. The certificate
 --     signer may issue a certificate with a different validity duration so a client must check the delta

@@ -10,7 +10,7 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   data | Data | string | - | 0
---     Data contains the configuration data. Each key must consist of alphanumeric characters, '-', '_' or '.'.
+--     data contains the configuration data. Each key must consist of alphanumeric characters, '-', '_' or '.'.
 --     Values with non-UTF-8 byte sequences must use the BinaryData field. The keys stored in Data must not
 --     overlap with the keys in the BinaryData field, this is enforced during validation process.
 --   age | Age | string | - | 0

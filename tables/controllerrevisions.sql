@@ -12,7 +12,7 @@
 --   controller | Controller | string | - | 0
 --     Controller of the object
 --   revision | Revision | string | - | 0
---     Revision indicates the revision of the state represented by Data.
+--     revision indicates the revision of the state represented by Data.
 --   age | Age | string | - | 0
 --     CreationTimestamp is a timestamp representing the server time when this object was created. It is not
 --     guaranteed to be set in happens-before order across separate operations. Clients may not set this value.

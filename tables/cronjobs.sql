@@ -10,9 +10,9 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   schedule | Schedule | string | - | 0
---     The schedule in Cron format, see https://en.wikipedia.org/wiki/Cron.
+--     schedule is the schedule in Cron format, see https://en.wikipedia.org/wiki/Cron.
 --   timezone | Timezone | string | - | 0
---     The time zone name for the given schedule, see
+--     timeZone is the time zone name for the given schedule, see
 --     https://en.wikipedia.org/wiki/List_of_tz_database_time_zones. If not specified, this will default to the
 --     time zone of the kube-controller-manager process. The set of valid time zone names and the time zone
 --     offset is loaded from the system-wide time zone database by the API server during CronJob validation and
@@ -22,8 +22,8 @@
 --     will create a system event with the reason UnknownTimeZone. More information can be found in
 --     https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/#time-zones
 --   suspend | Suspend | boolean | - | 0
---     This flag tells the controller to suspend subsequent executions, it does not apply to already started
---     executions.  Defaults to false.
+--     suspend is a flag that tells the controller to suspend subsequent executions, it does not apply to
+--     already started executions.  Defaults to false.
 --   active | Active | integer | - | 0
 --     A list of pointers to currently running jobs.
 --   last_schedule | Last Schedule | string | - | 0
@@ -38,8 +38,9 @@
 --   images | Images | string | - | 1
 --     Images referenced by each container in the template.
 --   selector | Selector | string | - | 1
---     A label query over pods that should match the pod count. Normally, the system sets this field for you.
---     More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
+--     selector is a label query over pods that should match the pod count. Normally, the system sets this
+--     field for you. More info:
+--     https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
 
 CREATE VIEW cronjobs_row AS
 SELECT o.id, o.namespace, o.name,

@@ -10,21 +10,22 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   desired | Desired | integer | - | 0
---     The total number of nodes that should be running the daemon pod (including nodes correctly running the
---     daemon pod). More info: https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/
+--     desiredNumberScheduled is the total number of nodes that should be running the daemon pod (including
+--     nodes correctly running the daemon pod). More info:
+--     https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/
 --   current | Current | integer | - | 0
---     The number of nodes that are running at least 1 daemon pod and are supposed to run the daemon pod. More
---     info: https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/
+--     currentNumberScheduled is the number of nodes that are running at least 1 daemon pod and are supposed to
+--     run the daemon pod. More info: https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/
 --   ready | Ready | integer | - | 0
 --     numberReady is the number of nodes that should be running the daemon pod and have one or more of the
 --     daemon pod running with a Ready Condition.
 --   uptodate | Up-to-date | integer | - | 0
---     The total number of nodes that are running updated daemon pod
+--     updatedNumberScheduled is the total number of nodes that are running updated daemon pod.
 --   available | Available | integer | - | 0
---     The number of nodes that should be running the daemon pod and have one or more of the daemon pod running
---     and available (ready for at least spec.minReadySeconds)
+--     numberAvailable is the number of nodes that should be running the daemon pod and have one or more of the
+--     daemon pod running and available (ready for at least spec.minReadySeconds).
 --   node_selector | Node Selector | string | - | 0
---     NodeSelector is a selector which must be true for the pod to fit on a node. Selector which must match a
+--     nodeSelector is a selector which must be true for the pod to fit on a node. Selector which must match a
 --     node's labels for the pod to be scheduled on that node. More info:
 --     https://kubernetes.io/docs/concepts/configuration/assign-pod-node/
 --   age | Age | string | - | 0
@@ -37,8 +38,8 @@
 --   images | Images | string | - | 1
 --     Images referenced by each container in the template.
 --   selector | Selector | string | - | 1
---     A label query over pods that are managed by the daemon set. Must match in order to be controlled. It
---     must match the pod template's labels. More info:
+--     selector is the label query to identify pods that are managed by the daemon set. Must match in order to
+--     be controlled. It must match the pod template's labels. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
 
 CREATE VIEW daemonsets_row AS

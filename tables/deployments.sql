@@ -12,10 +12,11 @@
 --   ready | Ready | string | - | 0
 --     Number of the pod with ready state
 --   uptodate | Up-to-date | string | - | 0
---     Total number of non-terminating pods targeted by this deployment that have the desired template spec.
+--     updatedReplicas is total number of non-terminating pods targeted by this deployment that have the
+--     desired template spec.
 --   available | Available | string | - | 0
---     Total number of available non-terminating pods (ready for at least minReadySeconds) targeted by this
---     deployment.
+--     availableReplicas is the total number of available non-terminating pods (ready for at least
+--     minReadySeconds) targeted by this deployment.
 --   age | Age | string | - | 0
 --     CreationTimestamp is a timestamp representing the server time when this object was created. It is not
 --     guaranteed to be set in happens-before order across separate operations. Clients may not set this value.
@@ -26,8 +27,8 @@
 --   images | Images | string | - | 1
 --     Images referenced by each container in the template.
 --   selector | Selector | string | - | 1
---     Label selector for pods. Existing ReplicaSets whose pods are selected by this will be the ones affected
---     by this deployment. It must match the pod template's labels.
+--     selector is a label selector for pods. Existing ReplicaSets whose pods are selected by this will be the
+--     ones affected by this deployment. It must match the pod template's labels.
 
 CREATE VIEW deployments_row AS
 SELECT o.id, o.namespace, o.name,

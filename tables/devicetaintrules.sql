@@ -10,16 +10,16 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   key | Key | string | - | 0
---     The taint key to be applied to a device. Must be a label name.
+--     key is the taint key to be applied to a device. Must be a label name.
 --   value | Value | string | - | 0
---     The taint value corresponding to the taint key. Must be a label value.
+--     value is the taint value corresponding to the taint key. Must be a label value.
 --   effect | Effect | string | - | 0
---     The effect of the taint on claims that do not tolerate the taint and through such claims on the pods
---     using them.\n\nValid effects are None, NoSchedule and NoExecute. PreferNoSchedule as used for nodes is
---     not valid here. More effects may get added in the future. Consumers must treat unknown effects like
---     None.
+--     effect is the effect of the taint on claims that do not tolerate the taint and through such claims on
+--     the pods using them.\n\nValid effects are None, NoSchedule and NoExecute. PreferNoSchedule as used for
+--     nodes is not valid here. More effects may get added in the future. Consumers must treat unknown effects
+--     like None.
 --   timeadded | TimeAdded | string | - | 0
---     TimeAdded represents the time at which the taint was added or (only in a DeviceTaintRule) the effect was
+--     timeAdded represents the time at which the taint was added or (only in a DeviceTaintRule) the effect was
 --     modified. Added automatically during create or update if not set.\n\nIn addition, in a DeviceTaintRule a
 --     value provided during an update gets replaced with the current time if the provided value is the same as
 --     the old one and the new effect is different. Changing the key and/or value while keeping the effect

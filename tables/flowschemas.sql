@@ -12,14 +12,14 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   prioritylevel | PriorityLevel | string | - | 0
---     `name` is the name of the priority level configuration being referenced Required.
+--     name is the name of the priority level configuration being referenced Required.
 --   matchingprecedence | MatchingPrecedence | string | - | 0
---     `matchingPrecedence` is used to choose among the FlowSchemas that match a given request. The chosen
+--     matchingPrecedence is used to choose among the FlowSchemas that match a given request. The chosen
 --     FlowSchema is among those with the numerically lowest (which we take to be logically highest)
 --     MatchingPrecedence.  Each MatchingPrecedence value must be ranged in [1,10000]. Note that if the
 --     precedence is not specified, it will be set to 1000 as default.
 --   distinguishermethod | DistinguisherMethod | string | - | 0
---     `distinguisherMethod` defines how to compute the flow distinguisher for requests that match this schema.
+--     distinguisherMethod defines how to compute the flow distinguisher for requests that match this schema.
 --     `nil` specifies that the distinguisher is disabled and thus will always be the empty string.
 --   age | Age | string | - | 0
 --     CreationTimestamp is a timestamp representing the server time when this object was created. It is not

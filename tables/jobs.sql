@@ -26,8 +26,9 @@
 --   images | Images | string | - | 1
 --     Images referenced by each container in the template.
 --   selector | Selector | string | - | 1
---     A label query over pods that should match the pod count. Normally, the system sets this field for you.
---     More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
+--     selector is a label query over pods that should match the pod count. Normally, the system sets this
+--     field for you. More info:
+--     https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
 
 CREATE VIEW jobs_row AS
 SELECT o.id, o.namespace, o.name,

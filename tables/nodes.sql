@@ -19,7 +19,7 @@
 --     It is represented in RFC3339 form and is in UTC.\n\nPopulated by the system. Read-only. Null for lists.
 --     More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#metadata
 --   version | Version | string | - | 0
---     Kubelet Version reported by the node.
+--     kubeletVersion reported by the node.
 --   internalip | Internal-IP | string | - | 1
 --     List of addresses reachable to the node. Queried from cloud provider, if available. More info:
 --     https://kubernetes.io/docs/reference/node/node-status/#addresses Note: This field is declared as
@@ -37,11 +37,11 @@
 --     exceptions where this may not be possible, such as Pods that inherit a Node's address in its own status
 --     or consumers of the downward API (status.hostIP).
 --   osimage | OS-Image | string | - | 1
---     OS Image reported by the node from /etc/os-release (e.g. Debian GNU/Linux 7 (wheezy)).
+--     osImage reported by the node from /etc/os-release (e.g. Debian GNU/Linux 7 (wheezy)).
 --   kernelversion | Kernel-Version | string | - | 1
---     Kernel Version reported by the node from 'uname -r' (e.g. 3.16.0-0.bpo.4-amd64).
+--     kernelVersion is kernel Version reported by the node from 'uname -r' (e.g. 3.16.0-0.bpo.4-amd64).
 --   containerruntime | Container-Runtime | string | - | 1
---     ContainerRuntime Version reported by the node through runtime remote API (e.g. containerd://1.4.2).
+--     containerRuntimeVersion reported by the node through runtime remote API (e.g. containerd://1.4.2).
 
 CREATE VIEW nodes_row AS
 SELECT o.id, o.name,

@@ -25,7 +25,7 @@
 --   ip | IP | string | - | 1
 --     podIP address allocated to the pod. Routable at least within the cluster. Empty if not yet allocated.
 --   node | Node | string | - | 1
---     NodeName indicates in which node this pod is scheduled. If empty, this pod is a candidate for scheduling
+--     nodeName indicates in which node this pod is scheduled. If empty, this pod is a candidate for scheduling
 --     by the scheduler defined in schedulerName. Once this field is set, the kubelet for this node becomes
 --     responsible for the lifecycle of this pod. This field should not be used to express a desire for the pod
 --     to be scheduled on a specific node.
@@ -38,9 +38,9 @@
 --     a higher priority pod that is created after preemption. As a result, this field may be different than
 --     PodSpec.nodeName when the pod is scheduled.
 --   readiness_gates | Readiness Gates | string | - | 1
---     If specified, all readiness gates will be evaluated for pod readiness. A pod is ready when all its
---     containers are ready AND all conditions specified in the readiness gates have status equal to "True"
---     More info: https://git.k8s.io/enhancements/keps/sig-network/580-pod-readiness-gates
+--     readinessGates if specified, all readiness gates will be evaluated for pod readiness. A pod is ready
+--     when all its containers are ready AND all conditions specified in the readiness gates have status equal
+--     to "True" More info: https://git.k8s.io/enhancements/keps/sig-network/580-pod-readiness-gates
 
 -- p.json is one JSON object, made once a row: json_each over a single member is how SQLite
 -- spells "let". i are its init containers up to the first that is not done, c its

@@ -10,14 +10,14 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   desired | Desired | integer | - | 0
---     Replicas is the number of desired pods. This is a pointer to distinguish between explicit zero and
+--     replicas is the number of desired pods. This is a pointer to distinguish between explicit zero and
 --     unspecified. Defaults to 1. More info:
 --     https://kubernetes.io/docs/concepts/workloads/controllers/replicaset
 --   current | Current | integer | - | 0
---     Replicas is the most recently observed number of non-terminating pods. More info:
+--     replicas is the most recently observed number of non-terminating pods. More info:
 --     https://kubernetes.io/docs/concepts/workloads/controllers/replicaset
 --   ready | Ready | integer | - | 0
---     The number of non-terminating pods targeted by this ReplicaSet with a Ready Condition.
+--     readyReplicas is the number of non-terminating pods targeted by this ReplicaSet with a Ready Condition.
 --   age | Age | string | - | 0
 --     CreationTimestamp is a timestamp representing the server time when this object was created. It is not
 --     guaranteed to be set in happens-before order across separate operations. Clients may not set this value.
@@ -28,7 +28,7 @@
 --   images | Images | string | - | 1
 --     Images referenced by each container in the template.
 --   selector | Selector | string | - | 1
---     Selector is a label query over pods that should match the replica count. Label keys and values that must
+--     selector is a label query over pods that should match the replica count. Label keys and values that must
 --     match in order to be controlled by this replica set. It must match the pod template's labels. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
 

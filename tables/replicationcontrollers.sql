@@ -10,7 +10,7 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   desired | Desired | integer | - | 0
---     Replicas is the number of desired replicas. This is a pointer to distinguish between explicit zero and
+--     replicas is the number of desired replicas. This is a pointer to distinguish between explicit zero and
 --     unspecified. Defaults to 1. More info:
 --     https://kubernetes.io/docs/concepts/workloads/controllers/replicationcontroller#what-is-a-replicationcontroller
 --   current | Current | integer | - | 0
@@ -28,7 +28,7 @@
 --   images | Images | string | - | 1
 --     Images referenced by each container in the template.
 --   selector | Selector | string | - | 1
---     Selector is a label query over pods that should match the Replicas count. If Selector is empty, it is
+--     selector is a label query over pods that should match the Replicas count. If Selector is empty, it is
 --     defaulted to the labels present on the Pod template. Label keys and values that must match in order to
 --     be controlled by this replication controller, if empty defaulted to labels on Pod template. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors

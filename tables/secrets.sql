@@ -10,10 +10,10 @@
 --     intended for creation idempotence and configuration definition. Cannot be updated. More info:
 --     https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names
 --   type | Type | string | - | 0
---     Used to facilitate programmatic handling of secret data. More info:
+--     type is used to facilitate programmatic handling of secret data. More info:
 --     https://kubernetes.io/docs/concepts/configuration/secret/#secret-types
 --   data | Data | string | - | 0
---     Data contains the secret data. Each key must consist of alphanumeric characters, '-', '_' or '.'. The
+--     data contains the secret data. Each key must consist of alphanumeric characters, '-', '_' or '.'. The
 --     serialized form of the secret data is a base64 encoded string, representing the arbitrary (possibly
 --     non-string) data value here. Described in https://tools.ietf.org/html/rfc4648#section-4
 --   age | Age | string | - | 0

@@ -38,7 +38,7 @@
 --     arrives at a node with this IP.  A common example is external load-balancers that are not part of the
 --     Kubernetes system.
 --   ports | Port(s) | string | - | 0
---     The list of ports that are exposed by this service. More info:
+--     ports is the list of ports that are exposed by this service. More info:
 --     https://kubernetes.io/docs/concepts/services-networking/service/#virtual-ips-and-service-proxies
 --   age | Age | string | - | 0
 --     CreationTimestamp is a timestamp representing the server time when this object was created. It is not
@@ -46,8 +46,8 @@
 --     It is represented in RFC3339 form and is in UTC.\n\nPopulated by the system. Read-only. Null for lists.
 --     More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#metadata
 --   selector | Selector | string | - | 1
---     Route service traffic to pods with label keys and values matching this selector. If empty or not
---     present, the service is assumed to have an external process managing its endpoints, which Kubernetes
+--     selector routes service traffic to pods with label keys and values matching this selector. If empty or
+--     not present, the service is assumed to have an external process managing its endpoints, which Kubernetes
 --     will not modify. Only applies to types ClusterIP, NodePort, and LoadBalancer. Ignored if type is
 --     ExternalName. More info: https://kubernetes.io/docs/concepts/services-networking/service/
 

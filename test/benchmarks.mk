@@ -41,7 +41,6 @@ compare: bin/kuberow bin/kube-apiserver bin/etcd bin/kine ## Benchmark against k
 UPSTREAM_BIN = $(or $(UPSTREAM),$(NODE_TOOLS))
 SCALE ?= 1000
 SYSTEMS ?= kuberow,etcd
-# The etcd in NODE_TOOLS is too old for consistent reads from kube-apiserver's cache, which would slow kwok down.
 # Go collects an idle process's garbage every two minutes, so the idle period lasts that long.
 KWOK_PROGRAMS = $(if $(findstring etcd,$(SYSTEMS)),bin/kwok bin/etcd $(UPSTREAM_BIN)/kube-apiserver)
 # Without a peer, the only other programs are earlier builds of kuberow.

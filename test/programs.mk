@@ -1,16 +1,18 @@
 # The programs that tests run. The Makefile includes this file, so paths start at the repository's root.
 .PHONY: kubectl test-tools reference engine last-release
 
-KUBECTL = bin/kubectl-1.37
-KUBECTLS_OLD = bin/kubectl-1.32 bin/kubectl-1.34
+KUBECTL = bin/kubectl-1.38
+KUBECTLS_PREBUILT = bin/kubectl-1.32 bin/kubectl-1.34
+KUBECTLS_OLD = $(KUBECTLS_PREBUILT) bin/kubectl-1.37
 HELM = bin/helm-4.2.0
 
-# Upstream's prebuilt programs, for the tests with real nodes.
-NODE_TOOLS ?= bin/node-tools/bin
+# The directory of upstream's programs, for the tests with real nodes.
+NODE_TOOLS ?= bin
+NODE_PROGRAMS = $(addprefix $(NODE_TOOLS)/,kubelet kubeadm kube-proxy kube-apiserver kube-controller-manager kube-scheduler etcd coredns)
 
-kubectl: $(KUBECTL) ## Build kubectl 1.37
+kubectl: $(KUBECTL) ## Build the kubectl of the version that kuberow serves
 
-test-tools: $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl $(SITE_MODULES) $(HELM) ## Build the programs that make test-long needs: three kubectl versions, SQLite 3.37, sql.js, etcdctl and Helm
+test-tools: $(KUBECTL) $(KUBECTLS_OLD) bin/sqlite337 bin/etcdctl $(SITE_MODULES) $(HELM) ## Build the programs that make test-long needs: four kubectl versions, SQLite 3.37, sql.js, etcdctl and Helm
 
 reference: bin/kuberow bin/reference bin/etcd bin/kube-apiserver bin/kube-controller-manager bin/kube-scheduler ## Build upstream's control plane and the tool that compares it with kuberow
 
@@ -39,8 +41,9 @@ BUILD_KUBECTL = echo "building $@ from k8s.io/kubectl; the first build takes a f
 bin/kubectl-%: hack/programs/kubectl/%/go.mod hack/programs/kubectl/%/main.go
 	$(BUILD_KUBECTL)
 
-# The current kubectl shares its compiled packages with kuberow. An old one would compile a Kubernetes of its own.
-$(KUBECTLS_OLD): bin/kubectl-%: hack/programs/kubectl/%/go.mod hack/programs/kubectl/%/main.go
+# The current kubectl shares its compiled packages with kuberow, and the one before it with test/clients. An older one
+# would compile a Kubernetes of its own.
+$(KUBECTLS_PREBUILT): bin/kubectl-%: hack/programs/kubectl/%/go.mod hack/programs/kubectl/%/main.go
 	$(call prebuilt,kubernetes-client=$(KUBECTL_VERSION),kubectl,version --client) || { $(BUILD_KUBECTL); }
 
 bin/helm-%:
@@ -62,11 +65,14 @@ bin/reference: FORCE
 bin/etcd: test/reference/go.mod
 	cd test/reference && go build -o $(CURDIR)/$@ go.etcd.io/etcd/server/v3
 
-bin/kube-%: test/reference/go.mod
+# $(call version_flags,VERSION) stamps a program of k8s.io/kubernetes. The shell variable VERSION holds one like v1.38.0.
+version_flags = -X k8s.io/component-base/version.gitVersion=$$$(1) -X k8s.io/component-base/version.gitMajor=1 \
+	-X k8s.io/component-base/version.gitMinor=$$(echo $$$(1) | cut -d. -f2) -X k8s.io/client-go/pkg/version.gitVersion=$$$(1)
+
+$(addprefix bin/,kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubeadm): test/reference/go.mod
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubernetes; the first build takes a few minutes"
 	cd test/reference && version=$$(go list -m -f "{{.Version}}" k8s.io/kubernetes) && \
-		go build -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37" \
-			-o $(CURDIR)/$@ k8s.io/kubernetes/cmd/$(@F)
+		go build -ldflags "-s -w $(call version_flags,version)" -o $(CURDIR)/$@ k8s.io/kubernetes/cmd/$(@F)
 
 # The SQLite driver and option of kine's release build (scripts/buildx), with -O2 and without the embedded NATS server.
 bin/kine: hack/programs/kine/go.mod
@@ -86,9 +92,7 @@ bin/kwok: hack/programs/kwok/go.mod
 bin/e2e.test: test/conformance/go.mod test/conformance/internal/e2e/e2e_test.go
 	@[ -e $@ ] || echo "building $@ from k8s.io/kubernetes; the first build takes a few minutes"
 	cd test/conformance && version=$$(go list -m -f "{{.Version}}" k8s.io/kubernetes) && \
-		go test -tags e2e -vet=off -c -o $(CURDIR)/$@ \
-		-ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/component-base/version.gitMajor=1 \
-		-X k8s.io/component-base/version.gitMinor=37 -X k8s.io/client-go/pkg/version.gitVersion=$$version" ./internal/e2e
+		go test -tags e2e -vet=off -c -o $(CURDIR)/$@ -ldflags "-s -w $(call version_flags,version)" ./internal/e2e
 
 bin/gateway.test: test/conformance/gateway/go.mod test/conformance/gateway/gateway_test.go
 	cd test/conformance/gateway && go test -vet=off -c -ldflags "-s -w" -o $(CURDIR)/$@ .
@@ -109,8 +113,8 @@ bin/e2e/pause: bin/e2e/agnhost
 bin/e2e/testbed: FORCE
 	go build -o $@ ./test/testbed/cmd
 
-bin/node-tools/bin/kubelet bin/node-tools/bin/kube-apiserver:
-	micromamba create -y -q -p $(CURDIR)/bin/node-tools -c conda-forge kubernetes-server=1.34.3 coredns=1.8.4 etcd=3.4.16
+bin/coredns:
+	$(call prebuilt,coredns=1.8.4,coredns,-version)
 
 bin/e2e/registry: FORCE
 	go build -o $@ ./test/images/registry

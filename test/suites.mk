@@ -26,7 +26,7 @@ LARGE_HEAP = GOGC=$${GOGC:-400}
 # SQLite 3.37 is tested too once test-tools has built it.
 SQLITE_IF_BUILT = SQLITE_337=$$(ls "$(CURDIR)/bin/sqlite337" 2>/dev/null)
 E2E_SHORT = $(E2E) $(SQLITE_IF_BUILT)
-E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl HELM=$(CURDIR)/$(HELM)
+E2E_ALL = $(E2E) KUBECTL_1_32=$(CURDIR)/bin/kubectl-1.32 KUBECTL_1_34=$(CURDIR)/bin/kubectl-1.34 KUBECTL_1_37=$(CURDIR)/bin/kubectl-1.37 SQLITE_337=$(CURDIR)/bin/sqlite337 ETCDCTL=$(CURDIR)/bin/etcdctl HELM=$(CURDIR)/$(HELM)
 
 # Only the tests in these folders run bin/kuberow, kubectl or the agents that make build embeds. PKG can hold flags too.
 PROGRAM_TREES = test golden/cluster docker internal/base/clusterenv hack/site
@@ -132,7 +132,7 @@ conformance: bin/e2e/echo-basic bin/e2e/registry
 else
 SUITE_TESTS = bin/e2e.test
 conformance: bin/e2e/ginkgo $(if $(filter docker,$(RUNTIME)),$(IMAGE_PROGRAMS))
-conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_TOOLS)/kubelet)
+conformance: $(if $(filter kubelet,$(RUNTIME)),$(IMAGE_PROGRAMS) bin/e2e/testbed $(NODE_PROGRAMS))
 endif
 conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; options: RUNTIME=docker or kubelet (as root), SUITE=extended, networkpolicy, gateway or sample, ENGINE, FOCUS, WORKERS, UPSTREAM, RESULTS, SERVE_FLAGS
 	cd test/conformance && go test -vet=off . && go build -o $(CURDIR)/bin/conformance .
@@ -140,7 +140,7 @@ conformance: bin/kuberow $(SUITE_TESTS) $(KUBECTL) ## Run upstream's tests; opti
 		bin/conformance -kubectl $(KUBECTL) -source "$(UPSTREAM_SOURCE)" -runtime $(RUNTIME) -suite $(SUITE) -workers $(WORKERS) -focus "$$PATTERN" \
 		-tests $(SUITE_TESTS) -node-tools $(NODE_TOOLS) -upstream "$(UPSTREAM)" -results "$(RESULTS)" -- $(SERVE_FLAGS)
 
-nodes: bin/kuberow $(KUBECTL) $(NODE_TOOLS)/kubelet ## Join stock kubelets, and run the manual's pages and the pod lifecycle scripts on them (Linux, as root); FOCUS selects tests
+nodes: bin/kuberow $(KUBECTL) $(NODE_PROGRAMS) ## Join stock kubelets, and run the manual's pages and the pod lifecycle scripts on them (Linux, as root); FOCUS selects tests
 	$(E2E) go test -tags nodes -vet=off -count=1 -timeout 60m -v -run '$(FOCUS)' ./test/nodes -node-tools $(abspath $(NODE_TOOLS))
 ifeq ($(filter-out TestStockKubelet%,$(FOCUS)),)
 	$(E2E) go test -tags nodes -v $(PODS) -run '$(or $(FOCUS),TestStockKubelet)' -node-tools $(abspath $(NODE_TOOLS))
@@ -263,7 +263,7 @@ golden: bin/kuberow $(KUBECTL) $(KUBECTLS_OLD) ## Record the kubectl transcripts
 	$(E2E_ALL) go test -count=1 -run 'TestTranscripts$$' ./test -update
 
 recordings: reference $(KUBECTL) ## Record golden/recordings from upstream, and replay kuberow's recording there
-	mkdir -p bin/path && ln -sf ../kubectl-1.37 bin/path/kubectl
+	mkdir -p bin/path && ln -sf ../$(notdir $(KUBECTL)) bin/path/kubectl
 	[ -e golden/recordings/upstream.txt ] || cp golden/recordings/kuberow.txt golden/recordings/upstream.txt
 	PATH=$(CURDIR)/bin/path:$$PATH bin/reference up -controllers sh -c 'bin/kuberow replay --kubeconfig "$$KUBECONFIG" --update golden/recordings/upstream.txt'
 	rm -f golden/recordings/upstream.txt.orig

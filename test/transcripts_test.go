@@ -26,7 +26,7 @@ var (
 )
 
 // TestTranscripts runs every command of golden/transcripts/*.txt with each kubectl that
-// it is given (KUBECTL, KUBECTL_1_34, KUBECTL_1_32), each transcript on a server of
+// it is given (KUBECTL, KUBECTL_1_37, KUBECTL_1_34, KUBECTL_1_32), each transcript on a server of
 // its own, and compares requests, output and exit status with the recording. Each kubectl has another day (days_test.go).
 // -update records instead.
 func TestTranscripts(t *testing.T) {
@@ -39,12 +39,12 @@ func TestTranscripts(t *testing.T) {
 	if *against == "" {
 		kuberow = e2e.Kuberow(t)
 	}
-	for i, variable := range []string{"KUBECTL", "KUBECTL_1_34", "KUBECTL_1_32"} {
+	for i, variable := range []string{"KUBECTL", "KUBECTL_1_37", "KUBECTL_1_34", "KUBECTL_1_32"} {
 		kubectl := e2e.Optional(t, variable)
 		if kubectl == "" {
 			continue
 		}
-		version, day := kubectlVersion(t, kubectl), days()[i]
+		version, day := kubectlVersion(t, kubectl), days()[i%len(days())]
 		files := files
 		if i > 0 && os.Getenv("KUBEROW_SAMPLE_OLD_KUBECTLS") != "" {
 			files = everyFourth(files[i:])

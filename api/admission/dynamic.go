@@ -28,6 +28,7 @@ func dynamicPlugins(o Options, l *lookup) []Plugin {
 		{Name: "MutatingAdmissionPolicy", Mutate: ask(reported(hooks.MutatingPolicies))},
 		{Name: "MutatingAdmissionWebhook", Mutate: ask(reported(hooks.MutatingWebhooks)), configure: hooks.ConfigureMutating},
 		{Name: "ValidatingAdmissionPolicy", Validate: ask(hooks.ValidatingPolicies)},
+		{Name: "AuthorizationConditionsEnforcer"}, // idle, because no authorizer returns conditions
 		{Name: "ValidatingAdmissionWebhook", Validate: ask(hooks.ValidatingWebhooks), configure: hooks.ConfigureValidating},
 	}
 }

@@ -41,9 +41,11 @@ func limitRanger(l *lookup) Plugin {
 			return eachLimit(a, l, func(r *corev1.LimitRange) error {
 				switch o := a.Object.(type) {
 				case *corev1.Pod:
-					return limitPod(o, r)
+					old, _ := a.Old.(*corev1.Pod)
+					return limitPod(o, old, r)
 				case *corev1.PersistentVolumeClaim:
-					return limitClaim(o, r)
+					old, _ := a.Old.(*corev1.PersistentVolumeClaim)
+					return limitClaim(o, old, r)
 				}
 				return nil
 			})
@@ -128,27 +130,63 @@ func addMissing(have *corev1.ResourceList, give corev1.ResourceList) (added []st
 	return added
 }
 
-func limitPod(pod *corev1.Pod, r *corev1.LimitRange) error {
+// limitPod checks a pod's resources. old is nil unless the pod is being resized.
+func limitPod(pod, old *corev1.Pod, r *corev1.LimitRange) error {
 	var errs []error
 	for _, item := range r.Spec.Limits {
-		switch item.Type {
-		case corev1.LimitTypeContainer:
-			for _, c := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {
-				errs = append(errs, withinLimits(item, c.Resources.Requests, c.Resources.Limits)...)
+		now, was := limited(pod, item.Type), limited(old, item.Type)
+		for i, resources := range now {
+			item := item
+			if i < len(was) {
+				item = onlyChanged(item, resources, was[i])
 			}
-		case corev1.LimitTypePod:
-			o := podspec.ResourceOptions{ExcludeOverhead: true}
-			errs = append(errs, withinLimits(item, podspec.Requests(pod, o), podspec.Limits(pod, o))...)
+			errs = append(errs, withinLimits(item, resources.Requests, resources.Limits)...)
 		}
 	}
 	return utilerrors.NewAggregate(errs)
 }
 
-func limitClaim(claim *corev1.PersistentVolumeClaim, r *corev1.LimitRange) error {
+// limited returns the resources to which a type of limit applies: each container's, or the pod's total.
+func limited(pod *corev1.Pod, t corev1.LimitType) (all []corev1.ResourceRequirements) {
+	switch {
+	case pod == nil:
+	case t == corev1.LimitTypeContainer:
+		for _, c := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {
+			all = append(all, c.Resources)
+		}
+	case t == corev1.LimitTypePod:
+		o := podspec.ResourceOptions{ExcludeOverhead: true}
+		all = append(all, corev1.ResourceRequirements{Requests: podspec.Requests(pod, o), Limits: podspec.Limits(pod, o)})
+	}
+	return all
+}
+
+// onlyChanged leaves out the bounds of the resources that an update keeps, which may be older than the LimitRange.
+func onlyChanged(item corev1.LimitRangeItem, now, was corev1.ResourceRequirements) corev1.LimitRangeItem {
+	item = *item.DeepCopy()
+	for _, bounds := range []corev1.ResourceList{item.Min, item.Max, item.MaxLimitRequestRatio} {
+		maps.DeleteFunc(bounds, func(name corev1.ResourceName, _ resource.Quantity) bool {
+			return sameAmount(name, now.Requests, was.Requests) && sameAmount(name, now.Limits, was.Limits)
+		})
+	}
+	return item
+}
+
+func sameAmount(name corev1.ResourceName, a, b corev1.ResourceList) bool {
+	x, inA := a[name]
+	y, inB := b[name]
+	return inA == inB && x.Equal(y)
+}
+
+func limitClaim(claim, old *corev1.PersistentVolumeClaim, r *corev1.LimitRange) error {
 	var errs []error
 	for _, item := range r.Spec.Limits {
 		if item.Type != corev1.LimitTypePersistentVolumeClaim {
 			continue
+		}
+		if old != nil {
+			item = onlyChanged(item, corev1.ResourceRequirements{Requests: claim.Spec.Resources.Requests},
+				corev1.ResourceRequirements{Requests: old.Spec.Resources.Requests})
 		}
 		for _, name := range sortedNames(item.Min) {
 			errs = appendError(errs, atLeast(item.Type, name, item.Min[name], claim.Spec.Resources.Requests, nil))

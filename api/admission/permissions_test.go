@@ -91,7 +91,7 @@ func TestOwnersNeedPermission(t *testing.T) {
 }
 
 func TestAccountLimitsMountableSecrets(t *testing.T) {
-	const denied = "does not reference that"
+	const denied = "does not reference th"
 	const debugger = "spec: {ephemeralContainers: [{envFrom: [{secretRef: {name: other}}]}]}"
 	const token = "name: kube-api-access-a"
 	const mount = "volumeMounts: [{" + token + ", readOnly: true, mountPath: " +

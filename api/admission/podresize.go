@@ -5,9 +5,11 @@ package admission
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -28,7 +30,7 @@ func podResize() Plugin {
 		if err != nil {
 			return err
 		}
-		return nodeFits(a, pod, node)
+		return nodeFits(a, pod, old, node)
 	}}
 }
 
@@ -45,9 +47,12 @@ func nodeOf(a *Attributes, pod *corev1.Pod) (*corev1.Node, error) {
 }
 
 // nodeFits compares the pod's requests with all that the node has, whatever other pods have taken of it.
-func nodeFits(a *Attributes, pod *corev1.Pod, node *corev1.Node) error {
+func nodeFits(a *Attributes, pod, old *corev1.Pod, node *corev1.Node) error {
 	if os, there := node.Labels[corev1.LabelOSStable]; there && os != "linux" {
 		return unresized(a, "UnsupportedPlatform", fmt.Sprintf("pod resize is only supported on linux nodes, node %q is %q", node.Name, os))
+	}
+	if equality.Semantic.DeepEqual(requestsOf(pod), requestsOf(old)) {
+		return nil
 	}
 	requests := podspec.Requests(pod, podspec.ResourceOptions{})
 	var lacks []string
@@ -68,4 +73,16 @@ func unresized(a *Attributes, cause metav1.CauseType, text string) error {
 	refusal := forbidden(a, "%s", text)
 	refusal.ErrStatus.Details.Causes = append(refusal.ErrStatus.Details.Causes, metav1.StatusCause{Type: cause})
 	return refusal
+}
+
+// requestsOf lists the requests of the pod itself, and then those of each container.
+func requestsOf(pod *corev1.Pod) []corev1.ResourceList {
+	lists := []corev1.ResourceList{nil}
+	if pod.Spec.Resources != nil {
+		lists[0] = pod.Spec.Resources.Requests
+	}
+	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+		lists = append(lists, c.Resources.Requests)
+	}
+	return lists
 }

@@ -6,7 +6,6 @@ package admission
 // where clients in pods look for them.
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	utilerrors "k8s.io/apimachinery/pkg/util/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"kuberow/api/internal/podrefs"
 )
@@ -162,43 +161,13 @@ func checkMirror(a *Attributes, pod *corev1.Pod) error {
 	return nil
 }
 
-// secretRef is a Secret that a container names, with the words that a refusal has for it.
-type secretRef struct{ where, name string }
-
-func envSecrets(env []corev1.EnvVar, from []corev1.EnvFromSource) []secretRef {
-	var out []secretRef
-	for _, e := range env {
-		if e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil {
-			out = append(out, secretRef{"with envVar " + e.Name, e.ValueFrom.SecretKeyRef.Name})
-		}
-	}
-	for _, e := range from {
-		if e.SecretRef != nil {
-			out = append(out, secretRef{"with envFrom", e.SecretRef.Name})
-		}
-	}
-	return out
-}
-
 // checkSecrets: an account may say that its pods can only use the Secrets that it lists.
 func checkSecrets(a *Attributes, account *corev1.ServiceAccount, pod *corev1.Pod) error {
 	if only, _ := strconv.ParseBool(account.Annotations[mountableOnly]); !only {
 		return nil
 	}
-	allowed := func(name string) bool {
-		return slices.ContainsFunc(account.Secrets, func(s corev1.ObjectReference) bool { return s.Name == name })
-	}
-	for _, v := range pod.Spec.Volumes {
-		if v.Secret != nil && !allowed(v.Secret.SecretName) {
-			return forbidden(a, "volume with secret.secretName=%q is not allowed because service account %s does not reference that secret", v.Secret.SecretName, account.Name)
-		}
-	}
-	for kind, containers := range map[string][]corev1.Container{"init container": pod.Spec.InitContainers, "container": pod.Spec.Containers} {
-		for _, c := range containers {
-			if err := checkEnv(kind, c.Name, account.Name, envSecrets(c.Env, c.EnvFrom), allowed); err != nil {
-				return forbidden(a, "%w", err)
-			}
-		}
+	if err := checkMountable(a, account, mountedSecrets(pod)); err != nil {
+		return err
 	}
 	for i, s := range pod.Spec.ImagePullSecrets {
 		if !slices.Contains(account.ImagePullSecrets, s) {
@@ -208,12 +177,19 @@ func checkSecrets(a *Attributes, account *corev1.ServiceAccount, pod *corev1.Pod
 	return nil
 }
 
-func checkEnv(kind, container, account string, refs []secretRef, allowed func(string) bool) error {
-	for _, ref := range refs {
-		if !allowed(ref.name) {
-			return fmt.Errorf("%s %s %s referencing secret.secretName=%q is not allowed because service account %s does not reference that secret",
-				kind, container, ref.where, ref.name, account)
-		}
+// mountedSecrets returns the Secrets that a pod uses other than to pull images.
+func mountedSecrets(pod *corev1.Pod) sets.Set[string] {
+	withoutPulls := *pod
+	withoutPulls.Spec.ImagePullSecrets = nil
+	return sets.New(podrefs.Names(&withoutPulls, "secrets")...)
+}
+
+func checkMountable(a *Attributes, account *corev1.ServiceAccount, names sets.Set[string]) error {
+	for _, s := range account.Secrets {
+		names.Delete(s.Name)
+	}
+	if names.Len() > 0 {
+		return forbidden(a, "pod references secrets %q which are not allowed because service account %s does not reference them", sets.List(names), account.Name)
 	}
 	return nil
 }
@@ -229,14 +205,5 @@ func checkEphemeral(a *Attributes, l *lookup, pod *corev1.Pod) error {
 	if only, _ := strconv.ParseBool(account.Annotations[mountableOnly]); !only {
 		return nil
 	}
-	var errs []error
-	for _, c := range pod.Spec.EphemeralContainers {
-		errs = append(errs, checkEnv("ephemeral container", c.Name, account.Name, envSecrets(c.Env, c.EnvFrom), func(name string) bool {
-			return slices.ContainsFunc(account.Secrets, func(s corev1.ObjectReference) bool { return s.Name == name })
-		}))
-	}
-	if err := utilerrors.NewAggregate(errs); err != nil {
-		return failed("%v", err)
-	}
-	return nil
+	return checkMountable(a, account, mountedSecrets(pod).Difference(mountedSecrets(a.Old.(*corev1.Pod))))
 }

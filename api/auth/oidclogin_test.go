@@ -99,7 +99,7 @@ func TestLoginWithOpenIDConnect(t *testing.T) {
 		"almost begun":       {token(key, map[string]any{"nbf": now.Add(30 * time.Second).Unix()}), issuer.URL + "#jane oidc:dev", ""},
 		"not begun":          {token(key, map[string]any{"nbf": now.Add(10 * time.Minute).Unix()}), "", "not before"},
 		"unsigned":           {strings.Join(append(strings.Split(token(key, nil), ".")[:2], ""), "."), "", "failed to verify id token signature"},
-		"no algorithm":       {"eyJhbGciOiJub25lIn0." + strings.Split(token(key, nil), ".")[1] + ".", "", `expected ["ES256"] got "none"`},
+		"no algorithm":       {"eyJhbGciOiJub25lIn0." + strings.Split(token(key, nil), ".")[1] + ".", "", `algorithm "none"; expected ["ES256"]`},
 		"a group of numbers": {token(key, map[string]any{"groups": []int{1}}), "", "parse groups claim"},
 		"no token":           {"abc", "", ""},
 	} {

@@ -167,7 +167,7 @@ func (s *schemas) openAPI(version string) (*spec3.OpenAPI, error) {
 	if err != nil {
 		return nil, err
 	}
-	return builder.BuildOpenAPIV3(d, version, builder.Options{IncludeSelectableFields: true})
+	return builder.BuildOpenAPIV3(d, version, builder.Options{})
 }
 
 // swagger writes the same as version 2 of OpenAPI.
@@ -179,7 +179,7 @@ func (s *schemas) swagger(version string) (*spec.Swagger, error) {
 	if err != nil {
 		return nil, err
 	}
-	doc, err := builder.BuildOpenAPIV2(d, version, builder.Options{V2: true, IncludeSelectableFields: true})
+	doc, err := builder.BuildOpenAPIV2(d, version, builder.Options{V2: true})
 	if err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@
 package discovery
 
 import (
-	"fmt"
 	"net"
 	"net/http"
 	"strconv"
@@ -45,7 +44,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	case root == "apis" && len(parts) <= 3:
 		h.serveGroup(w, req, parts[1:])
 	default:
-		notFoundText(w)
+		wire.NotFound(w, req)
 	}
 }
 
@@ -82,7 +81,7 @@ func (h *handler) address() string {
 func (h *handler) serveGroup(w http.ResponseWriter, req *http.Request, parts []string) {
 	g := find(groups(h.registry, h.others), parts[0])
 	if g == nil || parts[0] == "" {
-		notFoundText(w)
+		wire.NotFound(w, req)
 		return
 	}
 	if len(parts) == 2 {
@@ -102,7 +101,7 @@ func (h *handler) serveGroup(w http.ResponseWriter, req *http.Request, parts []s
 func (h *handler) serveVersion(w http.ResponseWriter, req *http.Request, g *group, version string) {
 	switch {
 	case g != nil && (g.custom || g.elsewhere != nil) && !g.serves(version):
-		notFoundText(w)
+		wire.NotFound(w, req)
 		return
 	case g == nil || !g.serves(version):
 		NotFound(w, req)
@@ -201,13 +200,6 @@ func NotFound(w http.ResponseWriter, req *http.Request) {
 }
 
 // notFoundText answers a path that belongs to no group.
-func notFoundText(w http.ResponseWriter) {
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.WriteHeader(http.StatusNotFound)
-	fmt.Fprintln(w, "404 page not found")
-}
-
 func failure(code int32, reason metav1.StatusReason, message string) metav1.Status {
 	return metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message, Details: &metav1.StatusDetails{}}
 }

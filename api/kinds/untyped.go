@@ -11,7 +11,7 @@ func (s Strategy[T]) Untyped() *Strategy[runtime.Object] {
 		Default: change(s.Default), Drop: change(s.Drop), Canonicalize: change(s.Canonicalize),
 		BeginCreate: ask(s.BeginCreate), Validate: ask(s.Validate), CheckDelete: ask(s.CheckDelete),
 		BeginUpdate: compare(s.BeginUpdate), ValidateUpdate: compare(s.ValidateUpdate), Warnings: compare(s.Warnings),
-		Reserves: read(s.Reserves), Fields: read(s.Fields),
+		Reserves: read(s.Reserves), Fields: read(s.Fields), LacksDefault: read(s.LacksDefault),
 		ValidateName: s.ValidateName, ResetFields: s.ResetFields,
 		FieldNames: s.FieldNames, UsualFields: s.UsualFields, FieldAliases: s.FieldAliases, UnknownField: s.UnknownField,
 		AllowCreateOnUpdate: s.AllowCreateOnUpdate, ForbidUnconditionalUpdate: s.ForbidUnconditionalUpdate,

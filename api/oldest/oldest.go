@@ -15,7 +15,7 @@ import (
 // The minor versions that facts.txt covers.
 const (
 	first  = 30
-	served = 37
+	served = 38
 )
 
 // FlagHelp describes --oldest-version.

@@ -11,13 +11,13 @@ import (
 )
 
 func TestParse(t *testing.T) {
-	for text, want := range map[string]Version{"1.30": 30, "v1.32": 32, "1.37.2": 37} {
+	for text, want := range map[string]Version{"1.30": 30, "v1.32": 32, "1.37.2": 37, "1.38": 38} {
 		if got, err := Parse(text); got != want || err != nil {
 			t.Errorf("%s: got %s, %v", text, got, err)
 		}
 	}
-	for _, text := range []string{"", "1.29", "1.38", "32", "2.32", "1.32x", "1.99999999999999999999"} {
-		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), "from 1.30 to 1.37") {
+	for _, text := range []string{"", "1.29", "1.39", "32", "2.32", "1.32x", "1.99999999999999999999"} {
+		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), "from 1.30 to 1.38") {
 			t.Errorf("%q: got %v", text, err)
 		}
 	}

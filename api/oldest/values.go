@@ -49,6 +49,7 @@ var valueRules = map[string]valueRule{
 	"core/v1.Container.restartPolicy": {"ContainerRestartRules", "any use but a sidecar", isNewRestartPolicy},
 	"core/v1.PodDNSConfig.searches":   {"RelaxedDNSSearchValidation", `"." or an underscore`, hasNewSearchDomain},
 
+	"apps/v1.StatefulSetUpdateStrategy.type":         oneOf("StatefulSetRecreateStrategy", "Recreate"),
 	"authentication/v1.BoundObjectReference.kind":    oneOf("ServiceAccountTokenNodeBinding", "Node"),
 	"core/v1.PodSecurityContext.seLinuxChangePolicy": oneOf("SELinuxMount", "MountOption"),
 	"core/v1.SleepAction.seconds":                    oneOf("PodLifecycleSleepActionAllowZero", "0"),

@@ -17,11 +17,12 @@ import (
 
 	"github.com/munnerz/goautoneg"
 	"kuberow/api/kinds"
+	"kuberow/api/wire"
 )
 
 // Options of the handler.
 type Options struct {
-	// Version is what info.version says: major and minor, 1.37.
+	// Version is what info.version says: major and minor, 1.38.
 	Version string
 	// Others are API servers beside this one; nil for none.
 	Others Others
@@ -68,7 +69,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	case below:
 		err = h.servePart(w, req, rest)
 	default:
-		http.NotFound(w, req)
+		wire.NotFound(w, req)
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)

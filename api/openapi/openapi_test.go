@@ -49,7 +49,7 @@ func server(t *testing.T) (*kinds.Registry, http.Handler) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return registry, openapi.Handler(registry, openapi.Options{Version: "1.37"})
+	return registry, openapi.Handler(registry, openapi.Options{Version: "1.38"})
 }
 
 // get asks for a document and unpacks it. headers are name, value, name, value.

@@ -20,7 +20,7 @@ func TestSharedParameters(t *testing.T) {
 	if len(doc.Parameters) != 47 {
 		t.Errorf("%d parameters are shared, want 47", len(doc.Parameters))
 	}
-	for _, name := range []string{"namespace-vgWSWtn3", "body-2Y1dVQaQ", "body-78PwaGsr", "allowWatchBookmarks-HC2hJt-J", "stdout--EZLRwV1"} {
+	for _, name := range []string{"namespace-vgWSWtn3", "body-2Y1dVQaQ", "body-78PwaGsr", "allowWatchBookmarks-HC2hJt-J", "stdout-_LvMGoW3"} {
 		if doc.Parameters[name] == nil {
 			t.Errorf("no parameter %s", name)
 		}

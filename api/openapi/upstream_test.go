@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// TestDocumentsAreUpstreams: every document says what kube-apiserver v1.37.2 says, to the last description and the order
+// TestDocumentsAreUpstreams: every document says what kube-apiserver v1.38.0 says, to the last description and the order
 // of every list. testdata/upstream.txt has the SHA-256 of each of its documents, as JSON whose keys are sorted.
 func TestDocumentsAreUpstreams(t *testing.T) {
 	f, err := os.Open("testdata/upstream.txt")

@@ -344,6 +344,7 @@ func (c *call) success(obj runtime.Object) *metav1.Status {
 	}}
 	if m, err := meta.Accessor(obj); err == nil {
 		s.Details.UID = m.GetUID()
+		s.ResourceVersion = m.GetResourceVersion()
 	}
 	return s
 }

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -9,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"kuberow/api/wire"
 )
@@ -28,8 +31,8 @@ func (c *call) serveGet() error {
 		return err
 	}
 	revision, err := c.revisionOf(o.ResourceVersion)
-	if err != nil {
-		return err
+	if invalid, ok := errors.AsType[*field.Error](err); ok {
+		return apierrors.NewInvalid(schema.GroupKind{Group: c.Resource.Group, Kind: c.Resource.Name}, c.Name, field.ErrorList{invalid})
 	}
 	if err := c.waitFor(revision); err != nil {
 		return err

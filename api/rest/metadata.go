@@ -5,9 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/operation"
+	"k8s.io/apimachinery/pkg/api/validate"
 	"k8s.io/apimachinery/pkg/api/validation"
 	"k8s.io/apimachinery/pkg/api/validation/path"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"kuberow/api/kinds"
@@ -27,6 +31,28 @@ func (o *op) invalid(name string, errs field.ErrorList) error {
 		return nil
 	}
 	return kinds.Invalid(o.Resource.Hub.GVK.GroupKind(), name, errs, !o.Resource.Custom)
+}
+
+// withDeclared adds upstream's declared rules for metadata, which replace the handwritten errors that they repeat, and
+// moves all declared errors to the end. before is nil for a new object. Custom resources have no declared rules.
+func (o *op) withDeclared(errs field.ErrorList, m, before metav1.Object) field.ErrorList {
+	if len(errs) == 0 || o.Resource.Custom {
+		return errs
+	}
+	var late field.ErrorList
+	errs = slices.DeleteFunc(errs, func(err *field.Error) bool {
+		if kinds.IsLate(err) {
+			late = append(late, err)
+		}
+		return kinds.IsLate(err)
+	})
+	what, old := operation.Operation{Type: operation.Create}, (*metav1.ObjectMeta)(nil)
+	if before != nil {
+		what.Type, old = operation.Update, &meta.AsPartialObjectMetadata(before).ObjectMeta
+	}
+	declared := metavalidation.Validate_ObjectMeta(o.Ctx, what, metadata, &meta.AsPartialObjectMetadata(m).ObjectMeta, old)
+	declared = validate.FilterEnforcedDeclarativeErrors(o.Ctx, declared, true)
+	return slices.Concat(validate.FilterCoveredHandwrittenErrors(o.Ctx, errs, declared, true), declared, late)
 }
 
 // anyMeta checks metadata as that of any kind, whose name may be all that fits into a URL.

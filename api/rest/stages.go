@@ -55,7 +55,7 @@ func (o *op) prepareCreate(obj runtime.Object) error {
 	if len(errs) == 0 {
 		errs = o.anyMeta(m)
 	}
-	if err := o.invalid(m.GetName(), errs); err != nil {
+	if err := o.invalid(m.GetName(), o.withDeclared(errs, m, nil)); err != nil {
 		return err
 	}
 	if s.Warnings != nil {
@@ -98,7 +98,7 @@ func (o *op) prepareUpdate(obj, old runtime.Object) error {
 	if s.ValidateUpdate != nil {
 		errs = append(errs, s.ValidateUpdate(&o.Context, obj, old)...)
 	}
-	if err := o.invalid(m.GetName(), errs); err != nil {
+	if err := o.invalid(m.GetName(), o.withDeclared(errs, m, before)); err != nil {
 		return err
 	}
 	if s.Warnings != nil {

@@ -64,6 +64,10 @@ func (o *op) current() (*row, error) {
 		return nil, err
 	}
 	obj, err := o.fromStorage(&kv)
+	if s := o.Resource.Strategy; err == nil && s != nil && s.LacksDefault != nil && s.LacksDefault(obj) {
+		obj = obj.DeepCopyObject()
+		s.Default(obj)
+	}
 	return &row{kv: kv, obj: obj, stale: stale}, err
 }
 

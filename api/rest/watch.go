@@ -60,6 +60,10 @@ func (c *call) serveWatch() error {
 	if err != nil {
 		return err
 	}
+	selected, err := c.selector(o)
+	if err != nil {
+		return err
+	}
 	f, err := c.response().NewFramer()
 	if err != nil {
 		return err
@@ -79,7 +83,7 @@ func (c *call) serveWatch() error {
 	c.Ctx = ctx
 	w := &watcher{
 		call: c, framer: f, bookmarks: o.AllowWatchBookmarks, deadline: time.Now().Add(timeout),
-		selector: selector{labels: o.LabelSelector, fields: o.FieldSelector, version: c.Version},
+		selector: selected,
 	}
 	w.node = w.selector.nodeFilter(c.Resource)
 	w.from, w.to = w.selector.reach(c.Resource, c.listNamespace())

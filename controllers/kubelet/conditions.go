@@ -185,10 +185,10 @@ func mergeStatus(stored, mine corev1.PodStatus) corev1.PodStatus {
 	out.QOSClass = stored.QOSClass
 	out.NominatedNodeName = stored.NominatedNodeName
 	out.Resize = stored.Resize
-	out.VolumeHealth = stored.VolumeHealth
+	out.VolumeStatuses = stored.VolumeStatuses
 	out.ResourceClaimStatuses = stored.ResourceClaimStatuses
 	out.ExtendedResourceClaimStatus = stored.ExtendedResourceClaimStatus
-	out.NodeAllocatableResourceClaimStatuses = stored.NodeAllocatableResourceClaimStatuses
+	out.ExtraNodeAllocatableResources = stored.ExtraNodeAllocatableResources
 	if terminalPhase(stored.Phase) {
 		out.Phase, out.Reason, out.Message = stored.Phase, stored.Reason, stored.Message
 	}

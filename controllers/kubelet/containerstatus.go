@@ -84,6 +84,8 @@ func attemptStatus(
 	if now.StopSignal != "" {
 		sig := corev1.Signal(now.StopSignal)
 		st.StopSignal = &sig
+	} else if c.Lifecycle != nil {
+		st.StopSignal = c.Lifecycle.StopSignal
 	}
 	switch {
 	case len(tries) > 1:

@@ -53,7 +53,7 @@ type driver interface {
 	// What a container gets from its node.
 	externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1.Volume) (Mount, error)
 	tokenFile(ctx context.Context, pod *corev1.Pod, volume string, s *corev1.ServiceAccountTokenProjection,
-		mode int32, set *volumeSet, into *fileSet) error
+		a access, set *volumeSet, into *fileSet) error
 	serviceVariables(ctx context.Context, pod *corev1.Pod) (map[string]string, error)
 	explainPullError(ctx context.Context, pod *corev1.Pod, c specContainer, err error) error
 }

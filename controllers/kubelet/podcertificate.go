@@ -42,7 +42,7 @@ type podCertificate struct {
 
 // certificateFiles adds the files of a podCertificate source, and renews the certificate when it is due.
 func (k *Kubelet) certificateFiles(ctx context.Context, pod *corev1.Pod, volume string,
-	s *corev1.PodCertificateProjection, mode int32, set *volumeSet, into *fileSet,
+	s *corev1.PodCertificateProjection, a access, set *volumeSet, into *fileSet,
 ) error {
 	c := k.certificate(pod.UID, volume, s)
 	now := k.Clock.Now()
@@ -66,7 +66,7 @@ func (k *Kubelet) certificateFiles(ctx context.Context, pod *corev1.Pod, volume 
 		s.CredentialBundlePath: slices.Concat(c.key, c.chain), s.KeyPath: c.key, s.CertificateChainPath: c.chain,
 	} {
 		if path != "" {
-			into.add(path, data, mode)
+			into.add(path, data, a.forCredential(s.User))
 		}
 	}
 	return nil

@@ -212,7 +212,7 @@ func (k *polled) externalVolume(ctx context.Context, pod *corev1.Pod, v *corev1.
 
 // tokenFile adds nothing: most tokens are never read, so the simulator requests one when a program opens it.
 func (*polled) tokenFile(
-	context.Context, *corev1.Pod, string, *corev1.ServiceAccountTokenProjection, int32, *volumeSet, *fileSet,
+	context.Context, *corev1.Pod, string, *corev1.ServiceAccountTokenProjection, access, *volumeSet, *fileSet,
 ) error {
 	return nil
 }

@@ -102,6 +102,7 @@ func (k *polled) probeAction(w *worker, pod *corev1.Pod, c specContainer, p *cor
 		action.Command = probeCommand(c, p.Exec)
 	case p.HTTPGet != nil:
 		action.Host = p.HTTPGet.Host
+		action.HTTP2 = usesHTTP2(p.HTTPGet)
 		action.Request, action.Port, err = k.httpRequest(k.ctx, w, pod, c, p.HTTPGet, "probe")
 	case p.TCPSocket != nil:
 		action.Host = p.TCPSocket.Host

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -147,7 +148,7 @@ func TestSidecarGates(t *testing.T) {
 func TestNetworkProbes(t *testing.T) {
 	status := 200
 	web := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/healthz" || r.Header.Get("X-Y") != "z" || r.UserAgent() != "kube-probe/1.37" {
+		if r.URL.Path != "/healthz" || r.Header.Get("X-Y") != "z" || r.UserAgent() != "kube-probe/1.38" {
 			rw.WriteHeader(400)
 			return
 		}
@@ -164,6 +165,21 @@ func TestNetworkProbes(t *testing.T) {
 	go server.Serve(listener)
 	defer server.Stop()
 
+	var h2cFails atomic.Bool
+	h2c := httptest.NewUnstartedServer(http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
+		if h2cFails.Load() {
+			rw.WriteHeader(500)
+		}
+	}))
+	h2c.Config.Protocols = new(http.Protocols)
+	h2c.Config.Protocols.SetUnencryptedHTTP2(true)
+	h2c.Start()
+	defer h2c.Close()
+	secure := httptest.NewUnstartedServer(server)
+	secure.EnableHTTP2 = true
+	secure.StartTLS()
+	defer secure.Close()
+
 	named := corev1.ContainerPort{Name: "web", ContainerPort: 8080}
 	for _, c := range []struct {
 		name, addr, failure string
@@ -175,6 +191,11 @@ func TestNetworkProbes(t *testing.T) {
 			func() { status = 500 }},
 		{"tcp", web.Listener.Addr().String(), "Readiness probe failed: dial tcp 10.0.0.1:8080: connection refused",
 			corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(8080)}}, nil},
+		{"http2", h2c.Listener.Addr().String(), "Readiness probe failed: HTTP probe failed with statuscode: 500",
+			corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Port: intstr.FromInt32(8080), Protocol: new(corev1.HTTPProtocolHTTP2)}},
+			func() { h2cFails.Store(true) }},
+		{"grpc over TLS", secure.Listener.Addr().String(), `Readiness probe failed: error: failed to connect service at "10.0.0.1:8080"`,
+			corev1.ProbeHandler{GRPC: &corev1.GRPCAction{Port: 8080, Mode: new(corev1.GRPCProbeModeTLS)}}, nil},
 		{"grpc", listener.Addr().String(), `Readiness probe failed: service unhealthy (responded with "NOT_SERVING")`,
 			corev1.ProbeHandler{GRPC: &corev1.GRPCAction{Port: 8080}},
 			func() { checks.SetServingStatus("", grpc_health_v1.HealthCheckResponse_NOT_SERVING) }},

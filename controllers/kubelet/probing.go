@@ -22,6 +22,8 @@ import (
 	"google.golang.org/grpc/status"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"kuberow/internal/base/version"
 )
 
 // How a probe is made: a command in the container, or a connection into the
@@ -118,6 +120,11 @@ func (k blocking) probeHTTP(ctx context.Context, w *worker, pod *corev1.Pod, c s
 		return probeResult{err: err}
 	}
 	client.Timeout = timeout
+	if usesHTTP2(a) {
+		h2c := new(http.Protocols)
+		h2c.SetUnencryptedHTTP2(true)
+		client.Transport.(*http.Transport).Protocols = h2c
+	}
 	res, err := client.Do(req)
 	if err != nil {
 		return probeResult{output: err.Error()}
@@ -133,6 +140,11 @@ func (k blocking) probeHTTP(ctx context.Context, w *worker, pod *corev1.Pod, c s
 		return probeResult{ok: true, output: string(body)}
 	}
 	return probeResult{output: fmt.Sprintf("HTTP probe failed with statuscode: %d", res.StatusCode)}
+}
+
+// usesHTTP2 applies only to probes. As upstream, hooks accept the field and use HTTP/1.1.
+func usesHTTP2(a *corev1.HTTPGetAction) bool {
+	return a.Protocol != nil && *a.Protocol == corev1.HTTPProtocolHTTP2
 }
 
 // httpRequest returns the request of a probe or hook, and its port.
@@ -164,7 +176,7 @@ func (k *Kubelet) httpRequest(
 		req.Header.Add(h.Name, h.Value)
 	}
 	if _, ok := req.Header["User-Agent"]; !ok {
-		req.Header.Set("User-Agent", "kube-"+purpose+"/1.37")
+		req.Header.Set("User-Agent", "kube-"+purpose+"/"+version.Release)
 	}
 	if v, ok := req.Header["Accept"]; !ok {
 		req.Header.Set("Accept", "*/*")
@@ -267,12 +279,12 @@ func (k blocking) probeGRPC(ctx context.Context, w *worker, pod *corev1.Pod, a *
 	}
 	addr := net.JoinHostPort(k.podAddress(w, pod), strconv.Itoa(int(a.Port)))
 	conn, err := grpc.NewClient("passthrough:///"+addr,
-		grpc.WithUserAgent("kube-probe/1.37"),
+		grpc.WithUserAgent("kube-probe/"+version.Release),
 		grpc.WithTransportCredentials(creds),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return k.dialPod(ctx, w, pod, "", a.Port) }),
 	)
 	if err != nil {
-		return probeResult{output: fmt.Sprintf("error: failed to connect service at %q: %+v", addr, err)}
+		return probeResult{output: fmt.Sprintf("error: failed to create grpc client for %q: %+v", addr, err)}
 	}
 	defer conn.Close()
 	req := &grpc_health_v1.HealthCheckRequest{}
@@ -286,7 +298,7 @@ func (k blocking) probeGRPC(ctx context.Context, w *worker, pod *corev1.Pod, a *
 	case status.Code(err) == codes.DeadlineExceeded:
 		return probeResult{output: fmt.Sprintf("timeout: health rpc did not complete within %v", timeout)}
 	case status.Code(err) == codes.Unavailable:
-		return probeResult{output: fmt.Sprintf("timeout: failed to connect service %q within %v: %+v", addr, timeout, err)}
+		return probeResult{output: fmt.Sprintf("error: failed to connect service at %q: %s", addr, status.Convert(err).Message())}
 	case err != nil:
 		return probeResult{output: fmt.Sprintf("error: health rpc probe failed: %+v", err)}
 	case resp.Status != grpc_health_v1.HealthCheckResponse_SERVING:

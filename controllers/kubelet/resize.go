@@ -55,8 +55,13 @@ func (r *resizeState) allocatedPod(pod *corev1.Pod) *corev1.Pod {
 	if r.allocated != nil && !sameResources(r.allocated.Spec.Resources, pod.Spec.Resources) {
 		edit().Spec.Resources = r.allocated.Spec.Resources
 	}
+	if r.allocated == nil && pod.Spec.Resources != nil && pod.Status.Resources != nil && slices.ContainsFunc(pod.Status.Conditions, isResizePending) {
+		edit().Spec.Resources = pod.Status.Resources
+	}
 	return out
 }
+
+func isResizePending(c corev1.PodCondition) bool { return c.Type == corev1.PodResizePending }
 
 // allocation returns nil for a container that has none yet.
 func (r *resizeState) allocation(pod *corev1.Pod, name string) *corev1.ResourceRequirements {

@@ -201,6 +201,7 @@ type File struct {
 	Path  string // relative to the mount
 	Data  []byte
 	Mode  int32
+	User  int64
 	Group int64 // the pod's fsGroup
 }
 

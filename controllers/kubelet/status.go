@@ -53,11 +53,11 @@ func makeStatus(in statusInput) corev1.PodStatus {
 		NominatedNodeName:  old.NominatedNodeName,
 		StartTime:          old.StartTime,
 		Resize:             old.Resize,
-		VolumeHealth:       old.VolumeHealth,
+		VolumeStatuses:     old.VolumeStatuses,
 
-		ResourceClaimStatuses:                old.ResourceClaimStatuses,
-		ExtendedResourceClaimStatus:          old.ExtendedResourceClaimStatus,
-		NodeAllocatableResourceClaimStatuses: old.NodeAllocatableResourceClaimStatuses,
+		ResourceClaimStatuses:         old.ResourceClaimStatuses,
+		ExtendedResourceClaimStatus:   old.ExtendedResourceClaimStatus,
+		ExtraNodeAllocatableResources: old.ExtraNodeAllocatableResources,
 	}
 	if s.StartTime == nil {
 		t := stamp(in.now)

@@ -21,7 +21,7 @@ type projectedToken struct {
 
 // projectedFiles collects all sources of a projected volume.
 func (k *Kubelet) projectedFiles(ctx context.Context, pod *corev1.Pod, v *corev1.Volume, set *volumeSet, into *fileSet) error {
-	m := mode(v.Projected.DefaultMode)
+	m := defaultAccess.with(v.Projected.DefaultMode, v.Projected.DefaultUser)
 	for _, s := range v.Projected.Sources {
 		var err error
 		switch {
@@ -48,7 +48,7 @@ func (k *Kubelet) projectedFiles(ctx context.Context, pod *corev1.Pod, v *corev1
 }
 
 // tokenFile adds a token, a new one when there is none or it is old.
-func (k blocking) tokenFile(ctx context.Context, pod *corev1.Pod, volume string, s *corev1.ServiceAccountTokenProjection, mode int32, set *volumeSet, into *fileSet) error {
+func (k blocking) tokenFile(ctx context.Context, pod *corev1.Pod, volume string, s *corev1.ServiceAccountTokenProjection, a access, set *volumeSet, into *fileSet) error {
 	key, now := volume+"/"+s.Path, k.Clock.Now()
 	t, ok := set.tokens[key]
 	if !ok || !now.Before(t.renew) {
@@ -66,7 +66,7 @@ func (k blocking) tokenFile(ctx context.Context, pod *corev1.Pod, volume string,
 	if set.refresh.IsZero() || t.renew.Before(set.refresh) {
 		set.refresh = t.renew
 	}
-	into.add(s.Path, []byte(t.token), mode)
+	into.add(s.Path, []byte(t.token), a.forCredential(s.User))
 	return nil
 }
 

@@ -22,7 +22,7 @@ var trustBundleResource = certificatesv1.Resource("clustertrustbundles")
 // trustBundleFile adds the file of a clusterTrustBundle source: the distinct certificates of the selected bundles.
 // An optional source that selects nothing is an empty file.
 func (k *Kubelet) trustBundleFile(
-	ctx context.Context, s *corev1.ClusterTrustBundleProjection, mode int32, into *fileSet,
+	ctx context.Context, s *corev1.ClusterTrustBundleProjection, a access, into *fileSet,
 ) error {
 	bundles, err := k.trustBundles(ctx, s)
 	if err != nil {
@@ -33,7 +33,7 @@ func (k *Kubelet) trustBundleFile(
 	}
 	anchors := certificateBlocks(strings.Join(bundles, "\n"))
 	slices.Sort(anchors)
-	into.add(s.Path, []byte(strings.Join(slices.Compact(anchors), "")), mode)
+	into.add(s.Path, []byte(strings.Join(slices.Compact(anchors), "")), a.forCredential(s.User))
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
@@ -10,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	volumehelper "k8s.io/component-helpers/storage/volume"
+	"k8s.io/utils/ptr"
 
 	"kuberow/controllers/internal/reconcile"
 	"kuberow/controllers/internal/volume"
@@ -25,14 +27,14 @@ func (k *Kubelet) resolveVolume(ctx context.Context, pod *corev1.Pod, v *corev1.
 	switch {
 	case v.ConfigMap != nil:
 		s := v.ConfigMap
-		err = k.configMapFiles(ctx, pod, s.Name, s.Items, mode(s.DefaultMode), s.Optional, &files)
+		err = k.configMapFiles(ctx, pod, s.Name, s.Items, defaultAccess.with(s.DefaultMode, s.DefaultUser), s.Optional, &files)
 	case v.Secret != nil:
 		s := v.Secret
-		err = k.secretFiles(ctx, pod, s.SecretName, s.Items, mode(s.DefaultMode), s.Optional, &files)
+		err = k.secretFiles(ctx, pod, s.SecretName, s.Items, defaultAccess.with(s.DefaultMode, s.DefaultUser), s.Optional, &files)
 	case v.Projected != nil:
 		err = k.projectedFiles(ctx, pod, v, set, &files)
 	case v.DownwardAPI != nil:
-		err = k.downwardFiles(pod, v.DownwardAPI.Items, mode(v.DownwardAPI.DefaultMode), &files)
+		err = k.downwardFiles(pod, v.DownwardAPI.Items, defaultAccess.with(v.DownwardAPI.DefaultMode, v.DownwardAPI.DefaultUser), &files)
 	case v.EmptyDir != nil:
 		return Mount{EmptyDir: v.EmptyDir}, nil
 	default:
@@ -70,21 +72,35 @@ func volumeType(v *corev1.Volume) string {
 	return "of another storage system"
 }
 
-func mode(m *int32) int32 {
-	if m == nil {
-		return 0o644
+// access is a projected file's mode and owner.
+type access struct {
+	mode int32
+	user *int64 // nil means root
+}
+
+var defaultAccess = access{mode: 0o644}
+
+// with overrides what a volume or one of its items sets.
+func (a access) with(mode *int32, user *int64) access {
+	return access{ptr.Deref(mode, a.mode), cmp.Or(user, a.user)}
+}
+
+// forCredential keeps a token or certificate that has an owner from other users, whatever the volume's mode is.
+func (a access) forCredential(user *int64) access {
+	if a = a.with(nil, user); a.user != nil {
+		a.mode = 0o600
 	}
-	return *m
+	return a
 }
 
 // fileSet collects files; a later one of the same path wins.
 type fileSet map[string]File
 
-func (f *fileSet) add(path string, data []byte, mode int32) {
+func (f *fileSet) add(path string, data []byte, a access) {
 	if *f == nil {
 		*f = fileSet{}
 	}
-	(*f)[path] = File{Path: path, Data: data, Mode: mode}
+	(*f)[path] = File{Path: path, Data: data, Mode: a.mode, User: ptr.Deref(a.user, 0)}
 }
 
 // list gives the files by path; never nil, which would be no volume of files.
@@ -97,7 +113,7 @@ func (f fileSet) list() []File {
 	return out
 }
 
-func (k *Kubelet) configMapFiles(ctx context.Context, pod *corev1.Pod, name string, items []corev1.KeyToPath, mode int32, optional *bool, into *fileSet) error {
+func (k *Kubelet) configMapFiles(ctx context.Context, pod *corev1.Pod, name string, items []corev1.KeyToPath, a access, optional *bool, into *fileSet) error {
 	m, err := k.configMap(ctx, pod.Namespace, name)
 	if err != nil {
 		return ignoreMissing(err, optional)
@@ -109,7 +125,7 @@ func (k *Kubelet) configMapFiles(ctx context.Context, pod *corev1.Pod, name stri
 	for key, v := range m.BinaryData {
 		data[key] = v
 	}
-	return addItems(data, items, mode, optional, "configmap references non-existent config key: %s", into)
+	return addItems(data, items, a, optional, "configmap references non-existent config key: %s", into)
 }
 
 // fileContent converts a ConfigMap's value. Every pod mounts the cluster's CA certificate, so they share one copy.
@@ -120,29 +136,27 @@ func (k *Kubelet) fileContent(value string) []byte {
 	return []byte(value)
 }
 
-func (k *Kubelet) secretFiles(ctx context.Context, pod *corev1.Pod, name string, items []corev1.KeyToPath, mode int32, optional *bool, into *fileSet) error {
+func (k *Kubelet) secretFiles(ctx context.Context, pod *corev1.Pod, name string, items []corev1.KeyToPath, a access, optional *bool, into *fileSet) error {
 	s, err := k.secret(ctx, pod.Namespace, name)
 	if err != nil {
 		return ignoreMissing(err, optional)
 	}
-	return addItems(s.Data, items, mode, optional, "references non-existent secret key: %s", into)
+	return addItems(s.Data, items, a, optional, "references non-existent secret key: %s", into)
 }
 
 // addItems adds all keys, or those of items under their paths.
-func addItems(data map[string][]byte, items []corev1.KeyToPath, mode int32, optional *bool, missing string, into *fileSet) error {
+func addItems(data map[string][]byte, items []corev1.KeyToPath, a access, optional *bool, missing string, into *fileSet) error {
 	if len(items) == 0 {
 		for key, v := range data {
-			into.add(key, v, mode)
+			into.add(key, v, a)
 		}
 		return nil
 	}
 	for _, item := range items {
 		v, ok := data[item.Key]
 		switch {
-		case ok && item.Mode != nil:
-			into.add(item.Path, v, *item.Mode)
 		case ok:
-			into.add(item.Path, v, mode)
+			into.add(item.Path, v, a.with(item.Mode, item.User))
 		case optional == nil || !*optional:
 			return fmt.Errorf(missing, item.Key)
 		}
@@ -150,12 +164,8 @@ func addItems(data map[string][]byte, items []corev1.KeyToPath, mode int32, opti
 	return nil
 }
 
-func (k *Kubelet) downwardFiles(pod *corev1.Pod, items []corev1.DownwardAPIVolumeFile, mode int32, into *fileSet) error {
+func (k *Kubelet) downwardFiles(pod *corev1.Pod, items []corev1.DownwardAPIVolumeFile, a access, into *fileSet) error {
 	for _, item := range items {
-		m := mode
-		if item.Mode != nil {
-			m = *item.Mode
-		}
 		var value string
 		var err error
 		switch {
@@ -167,7 +177,7 @@ func (k *Kubelet) downwardFiles(pod *corev1.Pod, items []corev1.DownwardAPIVolum
 		if err != nil {
 			return err
 		}
-		into.add(path.Clean(item.Path), []byte(value), m)
+		into.add(path.Clean(item.Path), []byte(value), a.with(item.Mode, item.User))
 	}
 	return nil
 }

@@ -105,6 +105,7 @@ func plainTables() (text string) {
 		{"Fields of the control plane", "Admission, the scheduler or a controller applies these.", controlPlane},
 		{"Fields without effect", "A Linux kubelet ignores these too. A `tcpSocket` hook fails.", likeUpstream},
 		{"Dropped fields", "These are alpha features, so the API server removes them, as upstream does.", dropped},
+		{"Refused fields", "These alpha features would confine a pod, so the API server refuses them, as upstream does.", invalid},
 	} {
 		text += fmt.Sprintf("\n## %s\n\n%s\n\n| Type | Fields |\n|---|---|\n", section.title, section.introduction)
 		for _, kind := range slices.Sorted(maps.Keys(section.fields)) {

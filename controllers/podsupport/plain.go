@@ -39,10 +39,10 @@ var applied = fields{
 	"Probe": "initialDelaySeconds timeoutSeconds periodSeconds successThreshold failureThreshold " +
 		"terminationGracePeriodSeconds",
 	"ProbeHandler":     "exec httpGet tcpSocket",
-	"Lifecycle":        "postStart preStop",
+	"Lifecycle":        "postStart preStop stopSignal",
 	"LifecycleHandler": "exec httpGet sleep",
 	"ExecAction":       "command",
-	"HTTPGetAction":    "path port scheme httpHeaders",
+	"HTTPGetAction":    "path port scheme httpHeaders protocol",
 	"HTTPHeader":       "name value",
 	"TCPSocketAction":  "port",
 	"SleepAction":      "seconds",
@@ -51,21 +51,21 @@ var applied = fields{
 	"VolumeSource":     "emptyDir hostPath configMap secret downwardAPI projected persistentVolumeClaim ephemeral",
 	"VolumeProjection": "secret configMap downwardAPI serviceAccountToken clusterTrustBundle podCertificate",
 
-	"EmptyDirVolumeSource":              "sizeLimit",
+	"EmptyDirVolumeSource":              "sizeLimit mode",
 	"HostPathVolumeSource":              "path",
 	"PersistentVolumeClaimVolumeSource": "claimName readOnly",
-	"ConfigMapVolumeSource":             "items defaultMode optional",
-	"SecretVolumeSource":                "secretName items defaultMode optional",
-	"KeyToPath":                         "key path mode",
-	"DownwardAPIVolumeSource":           "items defaultMode",
-	"DownwardAPIVolumeFile":             "path fieldRef resourceFieldRef mode",
-	"ProjectedVolumeSource":             "sources defaultMode",
+	"ConfigMapVolumeSource":             "items defaultMode defaultUser optional",
+	"SecretVolumeSource":                "secretName items defaultMode defaultUser optional",
+	"KeyToPath":                         "key path mode user",
+	"DownwardAPIVolumeSource":           "items defaultMode defaultUser",
+	"DownwardAPIVolumeFile":             "path fieldRef resourceFieldRef mode user",
+	"ProjectedVolumeSource":             "sources defaultMode defaultUser",
 	"SecretProjection":                  "items optional",
 	"ConfigMapProjection":               "items optional",
 	"DownwardAPIProjection":             "items",
-	"ServiceAccountTokenProjection":     "audience expirationSeconds path",
-	"ClusterTrustBundleProjection":      "name signerName labelSelector optional path",
-	"PodCertificateProjection": "signerName keyType maxExpirationSeconds credentialBundlePath keyPath " +
+	"ServiceAccountTokenProjection":     "user audience expirationSeconds path",
+	"ClusterTrustBundleProjection":      "user name signerName labelSelector optional path",
+	"PodCertificateProjection": "user signerName keyType maxExpirationSeconds credentialBundlePath keyPath " +
 		"certificateChainPath userAnnotations",
 }
 
@@ -85,19 +85,11 @@ var likeUpstream = fields{
 
 // dropped belong to alpha features, and never reach a node.
 var dropped = fields{
-	"PodSpec":                       "schedulingGroup evictionResponders",
-	"Lifecycle":                     "stopSignal",
-	"HTTPGetAction":                 "protocol",
-	"GRPCAction":                    "mode",
-	"VolumeMount":                   "bindMountOptions",
-	"EmptyDirVolumeSource":          "mode",
-	"ConfigMapVolumeSource":         "defaultUser",
-	"SecretVolumeSource":            "defaultUser",
-	"DownwardAPIVolumeSource":       "defaultUser",
-	"ProjectedVolumeSource":         "defaultUser",
-	"KeyToPath":                     "user",
-	"DownwardAPIVolumeFile":         "user",
-	"ServiceAccountTokenProjection": "user",
-	"ClusterTrustBundleProjection":  "user",
-	"PodCertificateProjection":      "user",
+	"PodSpec":         "schedulingGroup evictionResponders",
+	"Container":       "hostCgroupNamespace",
+	"SecurityContext": "cgroupOptions",
+	"VolumeMount":     "bindMountOptions",
 }
+
+// invalid belong to alpha features that confine a pod, so the API server refuses them instead.
+var invalid = fields{"PodSpec": "podNetwork", "SeccompProfile": "oci"}

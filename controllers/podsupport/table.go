@@ -228,7 +228,7 @@ var table = []row{
 		noted("No registry checks the credentials."),
 	},
 	{
-		fields{"ProbeHandler": "grpc", "GRPCAction": "port service"},
+		fields{"ProbeHandler": "grpc", "GRPCAction": "port service mode"},
 		support{},
 		noted("It succeeds.", rule{}),
 	},

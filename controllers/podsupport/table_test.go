@@ -40,7 +40,7 @@ func visitFields(kind reflect.Type, locate locator, visit func(string, locator))
 	if kind.Kind() != reflect.Struct || kind.PkgPath() != reflect.TypeFor[corev1.Pod]().PkgPath() {
 		return
 	}
-	whole := slices.Concat(controlPlane.names(), likeUpstream.names(), dropped.names(), otherStorage.names())
+	whole := slices.Concat(controlPlane.names(), likeUpstream.names(), dropped.names(), invalid.names(), otherStorage.names())
 	for i := range kind.NumField() {
 		tag, _, _ := strings.Cut(kind.Field(i).Tag.Get("json"), ",")
 		name := strings.Replace(kind.Name(), "EphemeralContainerCommon", "Container", 1) + "." + tag
@@ -76,7 +76,7 @@ func visitPodFields(visit func(string, locator)) {
 }
 
 func TestTableListsEveryFieldOnce(t *testing.T) {
-	listed := slices.Concat(applied.names(), controlPlane.names(), likeUpstream.names(), dropped.names())
+	listed := slices.Concat(applied.names(), controlPlane.names(), likeUpstream.names(), dropped.names(), invalid.names())
 	for _, r := range table {
 		listed = append(listed, r.fields.names()...)
 	}

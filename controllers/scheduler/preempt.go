@@ -157,8 +157,7 @@ func (c *cluster) violating(pods []*resident) map[*resident]bool {
 		p := r.pod
 		for _, b := range budgets {
 			selector := selectorOf(b.Spec.Selector)
-			if _, disrupted := b.Status.DisruptedPods[p.Name]; disrupted || b.Namespace != p.Namespace || len(p.Labels) == 0 ||
-				selector.Empty() || !selector.Matches(labels.Set(p.Labels)) {
+			if _, disrupted := b.Status.DisruptedPods[p.Name]; disrupted || b.Namespace != p.Namespace || !selector.Matches(labels.Set(p.Labels)) {
 				continue
 			}
 			allowed[b]--

@@ -29,8 +29,7 @@ func (c *cluster) countSpread(q *question, when corev1.UnsatisfiableConstraintAc
 		}
 		selector := spreadSelector(q.pod, k)
 		kind := c.crowd("spread "+q.pod.Namespace+" "+selectorKey(selector), func(p *corev1.Pod) bool {
-			return p.Namespace == q.pod.Namespace && p.DeletionTimestamp == nil &&
-				!selector.Empty() && selector.Matches(labels.Set(p.Labels)) // as upstream, {} counts no pods
+			return p.Namespace == q.pod.Namespace && p.DeletionTimestamp == nil && selector.Matches(labels.Set(p.Labels))
 		})
 		s := spreadCount{constraint: k, domains: map[string]int{}}
 		if selector.Matches(labels.Set(q.pod.Labels)) {

@@ -24,7 +24,7 @@ import (
 type Server struct {
 	Runtime Runtime
 	Pods    func(ctx context.Context, node string) ([]corev1.Pod, error)
-	Version string // of Kubernetes, such as v1.37.2
+	Version string // of Kubernetes, such as v1.38.0
 }
 
 // An endpoint writes nothing if it returns an error.

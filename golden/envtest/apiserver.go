@@ -12,8 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/api/kinds/builtin"
+	"kuberow/internal/base/version"
 	"kuberow/server"
 )
+
+const defaultsApply = "the v" + version.Release + " defaults apply"
 
 // Controllers names the controllers that act, in the syntax of --controllers: without it none does, as next to a genuine kube-apiserver.
 const Controllers = "KUBEROW_CONTROLLERS"
@@ -81,8 +84,8 @@ No controllers run unless the environment variable ` + Controllers + ` lists the
 	f.StringSliceVar(&etcds, "etcd-servers", nil, "URL of kuberow's etcd")
 	f.StringVar(&config.Keys.CertDir, "cert-dir", "",
 		"Directory for apiserver.crt and apiserver.key, which are generated if missing")
-	f.StringToStringVar(&gates, "feature-gates", nil, "Ignored with a warning; the v1.37 defaults apply")
-	f.StringToStringVar(&apis, "runtime-config", nil, "Ignored, with a warning if it differs from the v1.37 defaults")
+	f.StringToStringVar(&gates, "feature-gates", nil, "Ignored with a warning; "+defaultsApply)
+	f.StringToStringVar(&apis, "runtime-config", nil, "Ignored, with a warning if it differs from the v"+version.Release+" defaults")
 	f.IntVarP(&level, "v", "v", 0, "Log verbosity; 4 or more enables debug messages")
 	for _, name := range moot {
 		f.String(name, "", "Accepted for compatibility and ignored")
@@ -102,7 +105,7 @@ func logLevel(klog int) slog.Level {
 // gateWarnings names the features that somebody wants otherwise than they are.
 func gateWarnings(gates map[string]string) (texts []string) {
 	for _, name := range slices.Sorted(maps.Keys(gates)) {
-		texts = append(texts, fmt.Sprintf("--feature-gates=%s=%s has no effect: the v1.37 defaults apply",
+		texts = append(texts, fmt.Sprintf("--feature-gates=%s=%s has no effect: "+defaultsApply,
 			name, gates[name]))
 	}
 	return texts
@@ -119,7 +122,7 @@ func apiWarnings(apis map[string]string) (texts []string) {
 	for _, name := range slices.Sorted(maps.Keys(apis)) {
 		version := strings.TrimPrefix(name, "api/")
 		if wish := apis[name] != "false"; wish != served[version] {
-			texts = append(texts, fmt.Sprintf("--runtime-config=%s=%s has no effect: the v1.37 defaults apply",
+			texts = append(texts, fmt.Sprintf("--runtime-config=%s=%s has no effect: "+defaultsApply,
 				name, apis[name]))
 		}
 	}

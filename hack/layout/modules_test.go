@@ -14,14 +14,17 @@ import (
 
 // A different version of one basic module, such as golang.org/x/net, makes Go compile all of Kubernetes again.
 func TestNestedModulesShareCompiledPackages(t *testing.T) {
-	own := requirements(t, ".")
-	for _, dir := range []string{
-		"examples/operator", "test/clients", "test/conformance", "test/conformance/gateway", "hack/programs/etcdctl",
-		"hack/programs/kubectl/1.37", "test/reference", "examples/gotest",
+	for _, group := range [][]string{
+		{".", "test/conformance", "test/reference", "examples/gotest", "hack/programs/etcdctl", "hack/programs/kubectl/" + version.Release},
+		// Helm and controller-runtime have no release for the root's client-go, so these stay one version behind.
+		{"test/clients", "examples/operator", "test/conformance/gateway", "hack/programs/kubectl/1.37"},
 	} {
-		for path, version := range requirements(t, dir) {
-			if want, shared := own[path]; shared && version != want {
-				t.Errorf("%s requires %s %s, and the root %s; raise the lower one", dir, path, version, want)
+		first := requirements(t, group[0])
+		for _, dir := range group[1:] {
+			for path, got := range requirements(t, dir) {
+				if want, shared := first[path]; shared && got != want {
+					t.Errorf("%s requires %s %s, and %s requires %s; raise the lower one", dir, path, got, group[0], want)
+				}
 			}
 		}
 	}

@@ -52,7 +52,7 @@ func parseFlags() options {
 	flag.StringVar(&o.tools, "tools", "bin/e2e", "directory of ginkgo, the registry and the programs for its images")
 	flag.StringVar(&o.source, "source", "", "directory of the k8s.io/kubernetes module, for the images")
 	flag.StringVar(&o.runtime, "runtime", "simulated", "container runtime: simulated, docker or kubelet")
-	flag.StringVar(&o.nodeTools, "node-tools", "bin/node-tools/bin", "directory of kubeadm, kubelet and coredns")
+	flag.StringVar(&o.nodeTools, "node-tools", "bin", "directory of kubeadm, kubelet and coredns")
 	flag.StringVar(&o.upstream, "upstream", "", "directory of upstream's control plane, to test instead of kuberow")
 	flag.StringVar(&o.results, "results", "", "file that receives each test's result")
 	flag.StringVar(&o.suite, "suite", "conformance", "one of conformance, extended, networkpolicy, gateway or sample")

@@ -18,7 +18,7 @@ import (
 const repository = "../.."
 
 var (
-	tools = flag.String("node-tools", repository+"/bin/node-tools/bin", "directory of upstream's programs")
+	tools = flag.String("node-tools", repository+"/bin", "directory of upstream's programs")
 	logs  = flag.String("logs", repository+"/bin/nodes", "directory that keeps the machines' logs if a test fails")
 )
 

@@ -18,7 +18,7 @@ import (
 const repository = "../.."
 
 var (
-	nodeTools = flag.String("node-tools", repository+"/bin/node-tools/bin", "directory of upstream's programs")
+	nodeTools = flag.String("node-tools", repository+"/bin", "directory of upstream's programs")
 
 	aboutLifecycle = regexp.MustCompile(`^testdata/(start|run|probe|stop|job|logs)-`)
 )

@@ -78,7 +78,8 @@ func (b *Bed) findPrograms() (err error) {
 		}
 	}
 	paths := map[string]string{"kuberow": b.Kuberow, "kubectl": b.Kubectl, "etcd": b.Etcd}
-	for _, name := range []string{"kubeadm", "kubelet", "kube-proxy", "kube-controller-manager", "kube-scheduler"} {
+	paths["upstream-kubeadm"] = filepath.Join(b.Tools, "kubeadm") // boot.sh writes a kubeadm that calls it
+	for _, name := range []string{"kubelet", "kube-proxy", "kube-controller-manager", "kube-scheduler"} {
 		paths[name] = filepath.Join(b.Tools, name)
 	}
 	for name, path := range paths {

@@ -23,6 +23,15 @@ for program; do
 	touch "usr/local/bin/${program%%=*}"
 	mount --bind -o ro "${program#*=}" "usr/local/bin/${program%%=*}"
 done
+# kubeadm's check of the system fails on cgroup v1, which the kubelet still supports with failCgroupV1: false.
+install /dev/stdin usr/local/bin/kubeadm <<-END
+	#!/bin/sh
+	case "\$1 \$2" in
+	*" phase") ;;
+	"init "* | "join "*) set -- "\$@" ${HIERARCHIES:+--ignore-preflight-errors=SystemVerification} ;;
+	esac
+	exec upstream-kubeadm "\$@"
+END
 mount --bind -o ro "$examples" root/examples
 mount --bind "$shared" ".$shared"
 tr -d - </proc/sys/kernel/random/uuid >etc/machine-id

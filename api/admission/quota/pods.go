@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
-	resourcehelper "k8s.io/component-helpers/resource"
 
 	"kuberow/internal/model/podspec"
 )
@@ -76,8 +75,15 @@ var computeNames = []corev1.ResourceName{
 // Constraints refuses a pod that does not state what a quota with these names limits.
 func Constraints(names []corev1.ResourceName, o runtime.Object) error {
 	pod, ok := o.(*corev1.Pod)
-	if !ok || resourcehelper.IsPodLevelResourcesSet(pod) {
+	if !ok {
 		return nil
+	}
+	if r := pod.Spec.Resources; r != nil {
+		stated := compute(r.Requests, r.Limits)
+		names = slices.DeleteFunc(slices.Clone(names), func(name corev1.ResourceName) bool {
+			_, there := stated[name]
+			return there
+		})
 	}
 	missing := map[corev1.ResourceName][]string{}
 	for _, c := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {

@@ -24,7 +24,7 @@ func TestOpenAPIOmitsCRDRemovedDuringRequest(t *testing.T) {
 	}
 	check := func(when string, listed bool) {
 		t.Helper()
-		handler := openapi.Handler(stale, openapi.Options{Version: "1.37"})
+		handler := openapi.Handler(stale, openapi.Options{Version: "1.38"})
 		for _, path := range []string{"/openapi/v2", "/openapi/v3/apis/example.com/v1"} {
 			response := httptest.NewRecorder()
 			handler.ServeHTTP(response, httptest.NewRequest(http.MethodGet, path, nil))

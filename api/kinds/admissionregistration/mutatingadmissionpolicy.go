@@ -3,7 +3,7 @@
 package admissionregistration
 
 import (
-	celgo "github.com/google/cel-go/cel"
+	celgo "cel.dev/cel-go/cel"
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"

@@ -6,10 +6,9 @@ import (
 	"fmt"
 	"strings"
 
-	celgo "github.com/google/cel-go/cel"
+	celgo "cel.dev/cel-go/cel"
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/client-go/util/jsonpath"
 	"kuberow/api/kinds"
@@ -171,7 +170,7 @@ func validatePolicyStatus(s *v1.ValidatingAdmissionPolicyStatus, path *field.Pat
 			all = append(all, validateFieldRef(strings.TrimSpace(w.FieldRef), at.Child("fieldRef"))...)
 		}
 	}
-	return append(all, metavalidation.ValidateConditions(s.Conditions, path.Child("conditions"))...)
+	return append(all, common.Conditions(s.Conditions, path.Child("conditions"))...)
 }
 
 func validateFieldRef(ref string, path *field.Path) field.ErrorList {

@@ -19,7 +19,7 @@ func deployments() kinds.Behavior {
 		func(d *appsv1.Deployment) *appsv1.DeploymentStatus { return &d.Status })
 	strategy := kinds.Strategy[*appsv1.Deployment]{
 		Default:          defaultDeployment,
-		Drop:             func(d *appsv1.Deployment) { core.DropTemplateFields(&d.Spec.Template) },
+		Drop:             dropDeploymentFields,
 		PrepareForCreate: parts.PrepareForCreate,
 		PrepareForUpdate: func(r *kinds.Context, d, old *appsv1.Deployment) {
 			d.Status = old.Status
@@ -97,4 +97,9 @@ func scaleOfDeployment(obj runtime.Object) (spec, status int32, selector string,
 func setScaleOfDeployment(obj runtime.Object, replicas int32) error {
 	obj.(*appsv1.Deployment).Spec.Replicas = &replicas
 	return nil
+}
+
+func dropDeploymentFields(d *appsv1.Deployment) {
+	d.Spec.Scheduling = nil
+	core.DropTemplateFields(&d.Spec.Template)
 }

@@ -60,7 +60,7 @@ func replicatedTemplate(s *metav1.LabelSelector, t *corev1.PodTemplateSpec, path
 }
 
 func validateReplicaSet(_ *kinds.Context, s *appsv1.ReplicaSet) field.ErrorList {
-	return replicaSetSpec(s)
+	return append(replicaSetSpec(s), common.Delegation(s.Annotations, field.NewPath("metadata"))...)
 }
 
 func replicaSetSpec(s *appsv1.ReplicaSet) field.ErrorList {
@@ -72,12 +72,12 @@ func replicaSetSpec(s *appsv1.ReplicaSet) field.ErrorList {
 }
 
 func validateReplicaSetUpdate(_ *kinds.Context, s, old *appsv1.ReplicaSet) field.ErrorList {
-	all := replicaSetSpec(s)
+	all := append(common.SameDelegation(s.Annotations, old.Annotations), replicaSetSpec(s)...)
 	return append(all, common.Immutable(s.Spec.Selector, old.Spec.Selector, field.NewPath("spec", "selector"))...)
 }
 
-func validateReplicaSetStatus(_ *kinds.Context, s, _ *appsv1.ReplicaSet) field.ErrorList {
-	c := counts{path: field.NewPath("status")}
+func validateReplicaSetStatus(_ *kinds.Context, s, old *appsv1.ReplicaSet) field.ErrorList {
+	c := counts{path: field.NewPath("status"), all: common.SameDelegation(s.Annotations, old.Annotations)}
 	t := &s.Status
 	c.notNegative("replicas", int64(t.Replicas))
 	c.notNegative("fullyLabeledReplicas", int64(t.FullyLabeledReplicas))
@@ -115,7 +115,7 @@ func (c *counts) atMost(name string, n, limit int32, of string) {
 }
 
 func validateDeployment(_ *kinds.Context, d *appsv1.Deployment) field.ErrorList {
-	return deploymentSpec(d)
+	return append(deploymentSpec(d), common.Delegation(d.Annotations, field.NewPath("metadata"))...)
 }
 
 func deploymentSpec(d *appsv1.Deployment) field.ErrorList {
@@ -157,12 +157,12 @@ func deploymentStrategy(s *appsv1.DeploymentStrategy, path *field.Path) field.Er
 }
 
 func validateDeploymentUpdate(_ *kinds.Context, d, old *appsv1.Deployment) field.ErrorList {
-	all := deploymentSpec(d)
+	all := append(deploymentSpec(d), common.SameDelegation(d.Annotations, old.Annotations)...)
 	return append(all, common.Immutable(d.Spec.Selector, old.Spec.Selector, field.NewPath("spec", "selector"))...)
 }
 
 func validateDeploymentStatus(_ *kinds.Context, d, old *appsv1.Deployment) field.ErrorList {
-	c := counts{path: field.NewPath("status")}
+	c := counts{path: field.NewPath("status"), all: common.SameDelegation(d.Annotations, old.Annotations)}
 	t := &d.Status
 	c.notNegative("observedGeneration", t.ObservedGeneration)
 	c.notNegative("replicas", int64(t.Replicas))

@@ -104,7 +104,11 @@ func statefulSetSpec(s, old *appsv1.StatefulSetSpec, path *field.Path) field.Err
 	if old == nil && s.ServiceName != "" {
 		c.all = append(c.all, common.DNSLabel(s.ServiceName, path.Child("serviceName"))...)
 	}
-	c.all = append(c.all, validateSelector(s.Selector, "statefulset", path.Child("selector"))...)
+	selector := validateSelector(s.Selector, "statefulset", path.Child("selector"))
+	if s.Selector == nil {
+		selector = kinds.Late(selector...)
+	}
+	c.all = append(c.all, selector...)
 	return append(c.all, statefulSetTemplate(s, path)...)
 }
 
@@ -116,7 +120,7 @@ func statefulSetPolicies(s *appsv1.StatefulSetSpec, path *field.Path) field.Erro
 	}
 	update, rolling := path.Child("updateStrategy"), s.UpdateStrategy.RollingUpdate
 	switch s.UpdateStrategy.Type {
-	case appsv1.OnDeleteStatefulSetStrategyType:
+	case appsv1.OnDeleteStatefulSetStrategyType, appsv1.RecreateStatefulSetStrategyType:
 		if rolling != nil {
 			shown := rolling.DeepCopy()
 			if shown.Partition == nil { // upstream's internal type has a plain number
@@ -131,7 +135,7 @@ func statefulSetPolicies(s *appsv1.StatefulSetSpec, path *field.Path) field.Erro
 		}
 	default:
 		all = append(all, field.Invalid(update, common.Internal(s.UpdateStrategy),
-			fmt.Sprintf("must be '%s' or '%s'", appsv1.RollingUpdateStatefulSetStrategyType, appsv1.OnDeleteStatefulSetStrategyType)))
+			"must be 'RollingUpdate', 'OnDelete', or 'Recreate'"))
 	}
 	keep := s.PersistentVolumeClaimRetentionPolicy
 	for _, p := range []struct {
@@ -203,10 +207,10 @@ func asRun(s *appsv1.StatefulSetSpec) *corev1.PodTemplateSpec {
 func validateStatefulSetUpdate(_ *kinds.Context, s, old *appsv1.StatefulSet) field.ErrorList {
 	path := field.NewPath("spec")
 	all := statefulSetSpec(&s.Spec, &old.Spec, path)
-	all = append(all, common.Immutable(s.Spec.Selector, old.Spec.Selector, path.Child("selector"))...)
-	all = append(all, common.Immutable(s.Spec.VolumeClaimTemplates, old.Spec.VolumeClaimTemplates, path.Child("volumeClaimTemplates"))...)
-	all = append(all, common.Immutable(s.Spec.ServiceName, old.Spec.ServiceName, path.Child("serviceName"))...)
-	return append(all, common.Immutable(s.Spec.PodManagementPolicy, old.Spec.PodManagementPolicy, path.Child("podManagementPolicy"))...)
+	all = append(all, common.FrozenLate(s.Spec.Selector, old.Spec.Selector, path.Child("selector"))...)
+	all = append(all, common.FrozenLate(s.Spec.VolumeClaimTemplates, old.Spec.VolumeClaimTemplates, path.Child("volumeClaimTemplates"))...)
+	all = append(all, common.FrozenLate(s.Spec.ServiceName, old.Spec.ServiceName, path.Child("serviceName"))...)
+	return append(all, common.FrozenLate(s.Spec.PodManagementPolicy, old.Spec.PodManagementPolicy, path.Child("podManagementPolicy"))...)
 }
 
 func validateStatefulSetStatus(_ *kinds.Context, s, old *appsv1.StatefulSet) field.ErrorList {

@@ -9,45 +9,12 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/selection"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 )
-
-func validateSelectors(a *authorizationv1.ResourceAttributes, path *field.Path) field.ErrorList {
-	var all field.ErrorList
-	if s := a.FieldSelector; s != nil {
-		p := path.Child("fieldSelector")
-		all = append(all, oneForm(s.RawSelector, len(s.Requirements), p)...)
-		for i, r := range s.Requirements {
-			all = append(all, metav1validation.ValidateFieldSelectorRequirement(r,
-				metav1validation.FieldSelectorValidationOptions{AllowUnknownOperatorInRequirement: true}, p.Child("requirements").Index(i))...)
-		}
-	}
-	if s := a.LabelSelector; s != nil {
-		p := path.Child("labelSelector")
-		all = append(all, oneForm(s.RawSelector, len(s.Requirements), p)...)
-		for i, r := range s.Requirements {
-			all = append(all, metav1validation.ValidateLabelSelectorRequirement(r,
-				metav1validation.LabelSelectorValidationOptions{AllowUnknownOperatorInRequirement: true}, p.Child("requirements").Index(i))...)
-		}
-	}
-	return all
-}
-
-func oneForm(raw string, requirements int, path *field.Path) field.ErrorList {
-	switch {
-	case raw != "" && requirements > 0:
-		return field.ErrorList{field.Invalid(path.Child("rawSelector"), raw, "may not specified at the same time as requirements")}
-	case raw == "" && requirements == 0:
-		return field.ErrorList{field.Required(path.Child("requirements"), fmt.Sprintf("when %s is specified, requirements or rawSelector is required", path))}
-	}
-	return nil
-}
 
 func resourceAttributes(u user.Info, in *authorizationv1.ResourceAttributes) authorizer.AttributesRecord {
 	a := authorizer.AttributesRecord{

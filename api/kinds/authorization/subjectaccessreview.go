@@ -7,12 +7,13 @@ import (
 	"strings"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
-	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/api/operation"
+	"k8s.io/apimachinery/pkg/api/validate"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/apis/authorization/validation"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"kuberow/api/kinds"
@@ -20,12 +21,10 @@ import (
 
 func subjectAccessReview(r *kinds.Context, in runtime.Object) (runtime.Object, error) {
 	review := in.(*authorizationv1.SubjectAccessReview)
-	all := validateSpec(review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes, &review.Spec)
-	if !emptyMeta(review.ObjectMeta) {
-		all = append(all, field.Invalid(field.NewPath("metadata"), review.ObjectMeta, "must be empty"))
-	}
-	if len(all) > 0 {
-		return nil, invalid(all)
+	review.Spec.AuthorizationOptions = nil // a feature that is off
+	review.Status = authorizationv1.SubjectAccessReviewStatus{}
+	if err := check(r, review, validation.ValidateSubjectAccessReview, authorizationv1.Validate_SubjectAccessReview); err != nil {
+		return nil, err
 	}
 	var err error
 	review.Status, err = answer(r, subject(review.Spec), review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes)
@@ -34,20 +33,10 @@ func subjectAccessReview(r *kinds.Context, in runtime.Object) (runtime.Object, e
 
 func localSubjectAccessReview(r *kinds.Context, in runtime.Object) (runtime.Object, error) {
 	review := in.(*authorizationv1.LocalSubjectAccessReview)
-	all := validateSpec(review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes, &review.Spec)
-	m := review.ObjectMeta
-	m.Namespace = ""
-	if !emptyMeta(m) {
-		all = append(all, field.Invalid(field.NewPath("metadata"), review.ObjectMeta, "must be empty except for namespace"))
-	}
-	if a := review.Spec.ResourceAttributes; a != nil && a.Namespace != review.Namespace {
-		all = append(all, field.Invalid(field.NewPath("spec.resourceAttributes.namespace"), a.Namespace, "must match metadata.namespace"))
-	}
-	if a := review.Spec.NonResourceAttributes; a != nil {
-		all = append(all, field.Invalid(field.NewPath("spec.nonResourceAttributes"), shownNonResource(a), "disallowed on this kind of request"))
-	}
-	if len(all) > 0 {
-		return nil, invalid(all)
+	review.Spec.AuthorizationOptions = nil // a feature that is off
+	review.Status = authorizationv1.SubjectAccessReviewStatus{}
+	if err := check(r, review, validation.ValidateLocalSubjectAccessReview, authorizationv1.Validate_LocalSubjectAccessReview); err != nil {
+		return nil, err
 	}
 	var err error
 	review.Status, err = answer(r, subject(review.Spec), review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes)
@@ -56,12 +45,10 @@ func localSubjectAccessReview(r *kinds.Context, in runtime.Object) (runtime.Obje
 
 func selfSubjectAccessReview(r *kinds.Context, in runtime.Object) (runtime.Object, error) {
 	review := in.(*authorizationv1.SelfSubjectAccessReview)
-	all := validateSpec(review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes, nil)
-	if !emptyMeta(review.ObjectMeta) {
-		all = append(all, field.Invalid(field.NewPath("metadata"), review.ObjectMeta, "must be empty"))
-	}
-	if len(all) > 0 {
-		return nil, invalid(all)
+	review.Spec.AuthorizationOptions = nil // a feature that is off
+	review.Status = authorizationv1.SubjectAccessReviewStatus{}
+	if err := check(r, review, validation.ValidateSelfSubjectAccessReview, authorizationv1.Validate_SelfSubjectAccessReview); err != nil {
+		return nil, err
 	}
 	var err error
 	review.Status, err = answer(r, r.User, review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes)
@@ -73,32 +60,14 @@ func invalid(all field.ErrorList) error {
 	return kinds.Invalid(schema.GroupKind{Group: authorizationv1.GroupName}, "", all, false)
 }
 
-func emptyMeta(m metav1.ObjectMeta) bool {
-	m.ManagedFields = nil
-	return apiequality.Semantic.DeepEqual(metav1.ObjectMeta{}, m)
-}
-
-// validateSpec checks one question; spec is nil when it is about the sender himself.
-func validateSpec(resource *authorizationv1.ResourceAttributes, other *authorizationv1.NonResourceAttributes, spec *authorizationv1.SubjectAccessReviewSpec) field.ErrorList {
-	var all field.ErrorList
-	if (resource == nil) == (other == nil) {
-		all = append(all, field.Invalid(field.NewPath("spec"), shownNonResource(other), "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
+// check runs upstream's handwritten and declared rules.
+func check[T any](r *kinds.Context, review *T, handwritten func(*T) field.ErrorList, rules validate.ValidateFunc[*T]) error {
+	op := operation.Operation{Options: validation.DeclarativeValidationConfig().Options}
+	declared := validate.FilterEnforcedDeclarativeErrors(r.Ctx, rules(r.Ctx, op, nil, review, nil), true)
+	if all := append(validate.FilterCoveredHandwrittenErrors(r.Ctx, handwritten(review), declared, true), declared...); len(all) > 0 {
+		return invalid(all)
 	}
-	if spec != nil && spec.User == "" && len(spec.Groups) == 0 {
-		all = append(all, field.Invalid(field.NewPath("spec", "user"), spec.User, "at least one of user or group must be specified"))
-	}
-	if resource != nil {
-		all = append(all, validateSelectors(resource, field.NewPath("spec.resourceAttributes"))...)
-	}
-	return all
-}
-
-// shownNonResource prints with the field names of Kubernetes' internal type.
-func shownNonResource(a *authorizationv1.NonResourceAttributes) any {
-	if a == nil {
-		return (*struct{})(nil)
-	}
-	return struct{ Path, Verb string }{a.Path, a.Verb}
+	return nil
 }
 
 func subject(spec authorizationv1.SubjectAccessReviewSpec) user.Info {

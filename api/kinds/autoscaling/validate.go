@@ -100,6 +100,11 @@ func bounds(s *autoscalingv2.HorizontalPodAutoscalerSpec, path *field.Path) fiel
 func reference(r autoscalingv2.CrossVersionObjectReference, group groupRule, path *field.Path) field.ErrorList {
 	all := segment(r.Kind, "", path.Child("kind"))
 	all = append(all, segment(r.Name, "", path.Child("name"))...)
+	for _, err := range all {
+		if err.Type == field.ErrorTypeRequired {
+			kinds.Late(err)
+		}
+	}
 	if err := group.check(r.APIVersion); err != nil {
 		all = append(all, field.Invalid(path.Child("apiVersion"), r.APIVersion, err.Error()))
 	}

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
-	"kuberow/api/kinds/core"
 )
 
 // A CronJob makes Jobs named after it and the minute they were due, so its own
@@ -29,18 +28,10 @@ func cronJobs() kinds.Behavior {
 		func(c *batchv1.CronJob) *batchv1.CronJobSpec { return &c.Spec },
 		func(c *batchv1.CronJob) *batchv1.CronJobStatus { return &c.Status })
 	strategy := kinds.Strategy[*batchv1.CronJob]{
-		Default: defaultCronJob,
-		Drop:    func(c *batchv1.CronJob) { core.DropTemplateFields(&c.Spec.JobTemplate.Spec.Template) },
-		PrepareForCreate: func(r *kinds.Context, c *batchv1.CronJob) {
-			parts.PrepareForCreate(r, c)
-			c.Spec.JobTemplate.Spec.Scheduling = nil
-		},
-		PrepareForUpdate: func(r *kinds.Context, c, old *batchv1.CronJob) {
-			if old.Spec.JobTemplate.Spec.Scheduling == nil {
-				c.Spec.JobTemplate.Spec.Scheduling = nil
-			}
-			parts.PrepareForUpdate(r, c, old)
-		},
+		Default:          defaultCronJob,
+		Drop:             func(c *batchv1.CronJob) { dropJobFields(&c.Spec.JobTemplate.Spec) },
+		PrepareForCreate: parts.PrepareForCreate,
+		PrepareForUpdate: parts.PrepareForUpdate,
 		Validate: func(_ *kinds.Context, c *batchv1.CronJob) field.ErrorList {
 			all := cronJobSpec(&c.Spec, nil)
 			if len(c.Name) > maxCronJobName {
@@ -104,6 +95,9 @@ func cronJobSpec(s, old *batchv1.CronJobSpec) field.ErrorList {
 	all = append(all, common.OneOf(s.ConcurrencyPolicy, path.Child("concurrencyPolicy"),
 		batchv1.AllowConcurrent, batchv1.ForbidConcurrent, batchv1.ReplaceConcurrent)...)
 	all = append(all, jobTemplate(s, path.Child("jobTemplate", "spec"))...)
+	if old == nil || len(common.SameDelegation(s.JobTemplate.Annotations, old.JobTemplate.Annotations)) > 0 {
+		all = append(all, common.Delegation(s.JobTemplate.Annotations, path.Child("jobTemplate", "metadata"))...)
+	}
 	optional("successfulJobsHistoryLimit", s.SuccessfulJobsHistoryLimit)
 	optional("failedJobsHistoryLimit", s.FailedJobsHistoryLimit)
 	if s.Schedule == "" { // upstream generates this rule and runs it after the others

@@ -34,26 +34,20 @@ func jobs() kinds.Behavior {
 	strategy := kinds.Strategy[*batchv1.Job]{
 		Default: defaultJob,
 		Copy:    copyJob,
-		Drop:    func(j *batchv1.Job) { core.DropTemplateFields(&j.Spec.Template) },
+		Drop:    func(j *batchv1.Job) { dropJobFields(&j.Spec) },
 		PrepareForCreate: func(r *kinds.Context, j *batchv1.Job) {
 			if !*j.Spec.ManualSelector {
 				generateSelector(j)
 			}
 			parts.PrepareForCreate(r, j)
-			j.Spec.Scheduling = nil // an alpha feature, off here as it is upstream
 		},
-		PrepareForUpdate: func(r *kinds.Context, j, old *batchv1.Job) {
-			if old.Spec.Scheduling == nil {
-				j.Spec.Scheduling = nil
-			}
-			parts.PrepareForUpdate(r, j, old)
-		},
-		Canonicalize:   labelJob,
-		Validate:       validateJob,
-		FreeUpdate:     true,
-		ValidateUpdate: validateJobUpdate,
-		Warnings:       jobWarnings,
-		FieldNames:     []string{"status.successful"},
+		PrepareForUpdate: parts.PrepareForUpdate,
+		Canonicalize:     labelJob,
+		Validate:         validateJob,
+		FreeUpdate:       true,
+		ValidateUpdate:   validateJobUpdate,
+		Warnings:         jobWarnings,
+		FieldNames:       []string{"status.successful"},
 		UnknownField: func(_ schema.GroupVersionKind, name string) error {
 			return fmt.Errorf("field label %q not supported for Job", name)
 		},
@@ -186,4 +180,15 @@ func jobSpecWarnings(s *batchv1.JobSpec, path *field.Path) []string {
 
 func indexed(s *batchv1.JobSpec) bool {
 	return s.CompletionMode != nil && *s.CompletionMode == batchv1.IndexedCompletion
+}
+
+// dropJobFields removes the fields of features that are off.
+func dropJobFields(s *batchv1.JobSpec) {
+	s.Scheduling = nil
+	if p := s.PodFailurePolicy; p != nil {
+		for i := range p.Rules {
+			p.Rules[i].Name = nil
+		}
+	}
+	core.DropTemplateFields(&s.Template)
 }

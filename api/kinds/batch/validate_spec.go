@@ -31,6 +31,7 @@ const (
 func validateJob(_ *kinds.Context, j *batchv1.Job) field.ErrorList {
 	all := generatedSelector(j)
 	all = append(all, jobSpec(j)...)
+	all = append(all, common.Delegation(j.Annotations, field.NewPath("metadata"))...)
 	return append(all, podHostnames(j)...)
 }
 
@@ -129,7 +130,7 @@ func jobNumbers(s *batchv1.JobSpec, path *field.Path) field.ErrorList {
 	number("backoffLimitPerIndex", s.BackoffLimitPerIndex)
 	number("maxFailedIndexes", s.MaxFailedIndexes)
 	if s.MaxFailedIndexes != nil && s.BackoffLimitPerIndex == nil {
-		all = append(all, field.Required(path.Child("backoffLimitPerIndex"), "when maxFailedIndexes is specified"))
+		all = append(all, kinds.Late(field.Required(path.Child("backoffLimitPerIndex"), "must be set when maxFailedIndexes is set"))...)
 	}
 	return all
 }
@@ -190,6 +191,7 @@ func validateJobUpdate(_ *kinds.Context, j, old *batchv1.Job) field.ErrorList {
 	all = append(all, common.Immutable(s.BackoffLimitPerIndex, was.BackoffLimitPerIndex, path.Child("backoffLimitPerIndex"))...)
 	all = append(all, common.Immutable(s.ManagedBy, was.ManagedBy, path.Child("managedBy"))...)
 	all = append(all, common.Immutable(s.SuccessPolicy, was.SuccessPolicy, path.Child("successPolicy"))...)
+	all = append(all, common.SameDelegation(j.Annotations, old.Annotations, common.ParentPodGroup)...)
 	return append(all, podHostnames(j)...)
 }
 

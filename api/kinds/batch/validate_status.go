@@ -44,6 +44,7 @@ type statusCheck struct {
 
 func validateJobStatus(_ *kinds.Context, j, old *batchv1.Job) field.ErrorList {
 	c := &statusCheck{job: j, old: old, path: field.NewPath("status")}
+	c.all = common.SameDelegation(j.Annotations, old.Annotations, common.ParentPodGroup)
 	c.numbers()
 	c.uncounted()
 	c.conditions()

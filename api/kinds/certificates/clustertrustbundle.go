@@ -26,6 +26,8 @@ func clusterTrustBundles() kinds.Behavior {
 	return kinds.Behavior{
 		Hub: common.Version[bundle, certificatesv1.ClusterTrustBundleList](certificatesv1.SchemeGroupVersion),
 		Strategy: kinds.Strategy[*bundle]{
+			PrepareForCreate: func(_ *kinds.Context, o *bundle) { o.Generation = 1 },
+			PrepareForUpdate: func(_ *kinds.Context, o, old *bundle) { common.BumpGeneration(o, old, o.Spec != old.Spec) },
 			Validate: func(_ *kinds.Context, o *bundle) field.ErrorList {
 				return append(validateBundle(o), validateAnchors(field.NewPath("spec", "trustBundle"), o.Spec.TrustBundle)...)
 			},
@@ -34,7 +36,7 @@ func clusterTrustBundles() kinds.Behavior {
 				if o.Spec.TrustBundle != old.Spec.TrustBundle {
 					all = append(all, validateAnchors(field.NewPath("spec", "trustBundle"), o.Spec.TrustBundle)...)
 				}
-				return append(all, common.Immutable(o.Spec.SignerName, old.Spec.SignerName, field.NewPath("spec", "signerName"))...)
+				return append(all, common.FrozenLate(o.Spec.SignerName, old.Spec.SignerName, field.NewPath("spec", "signerName"))...)
 			},
 			ValidateName:              func(string, bool) []string { return nil }, // depends on the signer: validateBundle
 			FieldNames:                []string{"spec.signerName"},

@@ -40,7 +40,10 @@ func podCertificateRequests() kinds.Behavior {
 				o.Spec.MaxExpirationSeconds = new(int32(defaultLifetime))
 			}
 		},
-		PrepareForCreate: func(_ *kinds.Context, o *podRequest) { o.Status = certificatesv1.PodCertificateRequestStatus{} },
+		PrepareForCreate: func(_ *kinds.Context, o *podRequest) {
+			o.Generation = 1
+			o.Status = certificatesv1.PodCertificateRequestStatus{}
+		},
 		PrepareForUpdate: func(_ *kinds.Context, o, old *podRequest) { o.Status = old.Status },
 		Validate:         func(_ *kinds.Context, o *podRequest) field.ErrorList { return validatePodRequest(o) },
 		ValidateUpdate: func(_ *kinds.Context, o, old *podRequest) field.ErrorList {

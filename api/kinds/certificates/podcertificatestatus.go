@@ -13,7 +13,6 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
@@ -86,7 +85,7 @@ func validatePodConditions(conditions []metav1.Condition) field.ErrorList {
 			all = append(all, field.NotSupported(at.Child("status"), c.Status, []metav1.ConditionStatus{metav1.ConditionTrue}))
 		}
 	}
-	return append(all, metav1validation.ValidateConditions(conditions, path)...)
+	return append(all, common.Conditions(conditions, path)...)
 }
 
 // validateIssued checks that the certificate is for the key of the request and that the times of the status are its own.

@@ -5,7 +5,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/operation"
 	"k8s.io/apimachinery/pkg/api/validate"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"kuberow/api/kinds"
 )
 
 // Some rules of upstream's are written by hand, some are declared by tags on the Go type, and some are both. A
@@ -49,6 +53,11 @@ func Frozen(value, old any, path *field.Path) field.ErrorList {
 		return nil
 	}
 	return field.ErrorList{field.Invalid(path, nil, "field is immutable").WithOrigin(originImmutable)}
+}
+
+// FrozenLate is Frozen for a kind that does not join its rules with Declared.
+func FrozenLate(value, old any, path *field.Path) field.ErrorList {
+	return kinds.Late(Frozen(value, old, path)...)
 }
 
 // Holds checks a value by upstream's declared rules, in their order.
@@ -95,4 +104,16 @@ func MaxKeys[K comparable, V any](m map[K]V, max int, path *field.Path) field.Er
 		return nil
 	}
 	return field.ErrorList{field.TooMany(path, len(m), max)}
+}
+
+// Conditions checks a list of conditions by upstream's handwritten and declared rules.
+func Conditions(conditions []metav1.Condition, path *field.Path) field.ErrorList {
+	ctx := context.Background()
+	declared := Unique(conditions, path, func(a, b *metav1.Condition) bool { return a.Type == b.Type })
+	for i := range conditions {
+		declared = append(declared, metavalidation.Validate_Condition(ctx, operation.Operation{}, path.Index(i), &conditions[i], nil)...)
+	}
+	declared = validate.FilterEnforcedDeclarativeErrors(ctx, declared, true)
+	found := validate.FilterCoveredHandwrittenErrors(ctx, metavalidation.ValidateConditions(conditions, path), declared, true)
+	return append(found, kinds.Late(declared...)...)
 }

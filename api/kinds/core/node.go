@@ -18,17 +18,20 @@ func nodes() kinds.Behavior {
 		func(n *corev1.Node) *corev1.NodeStatus { return &n.Status })
 	strategy := kinds.Strategy[*corev1.Node]{
 		Default: defaultNode,
+		Drop: func(n *corev1.Node) {
+			for _, h := range n.Status.RuntimeHandlers {
+				if h.Features != nil {
+					h.Features.CgroupNamespaces = nil
+				}
+			}
+		},
 		PrepareForCreate: func(_ *kinds.Context, n *corev1.Node) {
 			n.Spec.ConfigSource, n.Status.Config = nil, nil
-			n.Spec.PodPreemptionPolicy = nil
 		},
 		PrepareForUpdate: func(_ *kinds.Context, n, old *corev1.Node) {
 			n.Status = old.Status
 			if old.Spec.ConfigSource == nil {
 				n.Spec.ConfigSource = nil
-			}
-			if old.Spec.PodPreemptionPolicy == nil {
-				n.Spec.PodPreemptionPolicy = nil
 			}
 		},
 		Validate:       validateNode,

@@ -35,7 +35,23 @@ func validateNode(_ *kinds.Context, n *corev1.Node) field.ErrorList {
 	}
 	f.declaredFeatures(n.Status.DeclaredFeatures)
 	f.podCIDRs(n.Spec.PodCIDRs, field.NewPath("spec", "podCIDRs"))
+	if p := n.Spec.PodPreemptionPolicy; p != nil {
+		f.add(kinds.Late(preemptionOwners(p.DisableResizePreemption)...))
+	}
 	return f.all
+}
+
+func preemptionOwners(owners []string) field.ErrorList {
+	const most = 20
+	path := field.NewPath("spec", "podPreemptionPolicy", "disableResizePreemption")
+	if len(owners) > most {
+		return common.AtMost(owners, most, path)
+	}
+	var all field.ErrorList
+	for i, owner := range owners {
+		all = append(all, labelName(owner, path.Index(i))...)
+	}
+	return append(all, common.Unique(owners, path, func(a, b *string) bool { return *a == *b })...)
 }
 
 func (f *faults) nodeAnnotations(a map[string]string, at *field.Path) {
@@ -143,13 +159,15 @@ func validateNodeStatus(_ *kinds.Context, n, old *corev1.Node) field.ErrorList {
 		}
 		seen.Insert(a)
 	}
-	if len(old.Spec.PodCIDRs) > 0 && !sameAddresses(n.Spec.PodCIDRs, old.Spec.PodCIDRs) {
+	if len(old.Spec.PodCIDRs) > 0 && len(n.Spec.PodCIDRs) == 0 {
+		f.invalid(spec.Child("podCIDRs"), nil, "field cannot be cleared once set")
+	} else if len(old.Spec.PodCIDRs) > 0 && !sameAddresses(n.Spec.PodCIDRs, old.Spec.PodCIDRs) {
 		f.forbidden(spec.Child("podCIDRs"), `node updates may not change podCIDR except from "" to valid`)
 	}
 	if was, now := old.Spec.ProviderID, n.Spec.ProviderID; was != "" && now == "" {
-		f.invalid(spec.Child("providerID"), nil, "field cannot be cleared once set")
+		f.add(kinds.Late(field.Invalid(spec.Child("providerID"), nil, "field cannot be cleared once set")))
 	} else if was != "" && now != was {
-		f.invalid(spec.Child("providerID"), nil, "field cannot be modified once set")
+		f.add(kinds.Late(field.Invalid(spec.Child("providerID"), nil, "field cannot be modified once set")))
 	}
 	f.taints(n.Spec.Taints, meta.Child("taints"))
 	if n.Spec.DoNotUseExternalID != old.Spec.DoNotUseExternalID {

@@ -201,7 +201,7 @@ func ClaimSpecWarnings(s *corev1.PersistentVolumeClaimSpec, at *field.Path) []st
 		name    string
 		amounts corev1.ResourceList
 	}{{"requests", s.Resources.Requests}, {"limits", s.Resources.Limits}} {
-		if q, has := list.amounts[corev1.ResourceStorage]; has && q.MilliValue()%1000 != 0 {
+		if q, has := list.amounts[corev1.ResourceStorage]; has && isFractional(q) {
 			w.add("%s: fractional byte value %q is invalid, must be an integer", at.Child("resources", list.name).Key(string(corev1.ResourceStorage)), q.String())
 		}
 	}

@@ -3,10 +3,11 @@ package core
 import (
 	"fmt"
 	"maps"
-	"strings"
+	"net/http"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/errors"
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -51,7 +52,7 @@ func createBinding(r *kinds.Context, in runtime.Object) (runtime.Object, error) 
 	if b.Name == "" {
 		return nil, errors.NewBadRequest("Name parameter required.")
 	}
-	_, err := r.Client.Mutate(r.Ctx, kinds.Write{
+	bound, err := r.Client.Mutate(r.Ctx, kinds.Write{
 		User: r.User, Agent: r.Agent, Resource: podsGR(), Subresource: "binding",
 		Namespace: r.Namespace, Name: b.Name, Cause: r.Cause, DryRun: r.DryRun,
 		SkipAdmission: true, // webhooks have seen the Binding
@@ -60,7 +61,14 @@ func createBinding(r *kinds.Context, in runtime.Object) (runtime.Object, error) 
 	if err != nil {
 		return nil, err
 	}
-	return &metav1.Status{Status: metav1.StatusSuccess, Code: 201}, nil
+	return created(bound), nil
+}
+
+// created is the response to a binding or an eviction, which names the revision of the pod that it wrote.
+func created(pod runtime.Object) *metav1.Status {
+	s := &metav1.Status{Status: metav1.StatusSuccess, Code: http.StatusCreated}
+	s.ResourceVersion = pod.(*corev1.Pod).ResourceVersion
+	return s
 }
 
 func validateBinding(b *corev1.Binding) field.ErrorList {
@@ -71,22 +79,22 @@ func validateBinding(b *corev1.Binding) field.ErrorList {
 		all = append(all, field.NotSupported(target.Child("kind"), b.Target.Kind, []string{"Node", "<empty>"}))
 	}
 	if b.Target.Name == "" {
-		return append(all, field.Required(target.Child("name"), ""))
-	}
-	if node {
+		all = append(all, field.Required(target.Child("name"), ""))
+	} else if node {
 		all = append(all, common.DNSSubdomain(b.Target.Name, target.Child("name"))...)
 	}
-	return all
+	all = append(all, common.Annotations(b.Annotations, field.NewPath("metadata", "annotations"))...)
+	return append(all, common.Labels(b.Labels, field.NewPath("metadata", "labels"))...)
 }
 
 // bind is the change itself. A precondition of the binding's metadata is checked here, against
 // the pod that is about to be replaced.
 func bind(r *kinds.Context, p *corev1.Pod, b *corev1.Binding) error {
 	if b.UID != "" && b.UID != p.UID {
-		return unmet(r, p, fmt.Sprintf("UID in precondition: %v, UID in object meta: %v", b.UID, p.UID))
+		return unmet(p, fmt.Sprintf("UID in precondition: %v, UID in object meta: %v", b.UID, p.UID))
 	}
 	if b.ResourceVersion != "" && b.ResourceVersion != p.ResourceVersion {
-		return unmet(r, p, fmt.Sprintf("ResourceVersion in precondition: %v, ResourceVersion in object meta: %v", b.ResourceVersion, p.ResourceVersion))
+		return unmet(p, fmt.Sprintf("ResourceVersion in precondition: %v, ResourceVersion in object meta: %v", b.ResourceVersion, p.ResourceVersion))
 	}
 	var refused error
 	switch {
@@ -102,19 +110,35 @@ func bind(r *kinds.Context, p *corev1.Pod, b *corev1.Binding) error {
 	}
 	p.Spec.NodeName = b.Target.Name
 	p.Status.NominatedNodeName = ""
-	p.Annotations = merge(p.Annotations, b.Annotations)
+	if err := annotate(p, b.Annotations); err != nil {
+		return err
+	}
 	p.Labels = merge(p.Labels, b.Labels)
 	setPodCondition(&p.Status, corev1.PodCondition{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}, metav1.NewTime(r.Now))
 	return nil
 }
 
-// unmet is a failed precondition, told in the words of upstream's storage; a dry run does not
-// get as far as the part of it that knows where keys begin.
-func unmet(r *kinds.Context, p *corev1.Pod, detail string) error {
-	key := "/registry/pods/" + p.Namespace + "/" + p.Name
-	if r.DryRun {
-		key = strings.TrimPrefix(key, "/registry")
+// annotate adds a binding's annotations under the rules of an update.
+func annotate(p *corev1.Pod, annotations map[string]string) error {
+	if len(annotations) == 0 {
+		return nil
 	}
+	path := field.NewPath("metadata", "annotations")
+	old := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: maps.Clone(p.Annotations)}}
+	p.Annotations = merge(p.Annotations, annotations)
+	all := changedAnnotations(p, old, path)
+	if apivalidation.ValidateAnnotationsSize(p.Annotations) != nil {
+		all = append(all, field.TooLong(path, "", apivalidation.TotalAnnotationSizeLimitB))
+	}
+	if len(all) > 0 {
+		return errors.NewInvalid(schema.GroupKind{Kind: "Binding"}, "", all)
+	}
+	return nil
+}
+
+// unmet is a failed precondition, in the words of upstream's storage.
+func unmet(p *corev1.Pod, detail string) error {
+	key := "/pods/" + p.Namespace + "/" + p.Name
 	return errors.NewConflict(podsGR(), p.Name, fmt.Errorf("StorageError: invalid object, Code: 4, Key: %s, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: %s", key, detail))
 }
 

@@ -76,10 +76,11 @@ func createEviction(r *kinds.Context, in runtime.Object) (runtime.Object, error)
 	if failed != nil {
 		return failed, nil
 	}
-	if err := evict(r, pod, options, pinned, dryRun); err != nil {
+	evicted, err := evict(r, pod, options, pinned, dryRun)
+	if err != nil {
 		return nil, err
 	}
-	return &metav1.Status{Status: metav1.StatusSuccess, Code: 201}, nil
+	return created(evicted), nil
 }
 
 // permit asks the budget. pinned names the budget that allowed it only because of the state
@@ -210,7 +211,7 @@ func addCause(err *errors.StatusError, message string) {
 }
 
 // evict marks the pod, so that its end is not taken for a failure of its own, and deletes it.
-func evict(r *kinds.Context, pod *corev1.Pod, options *metav1.DeleteOptions, pinned string, dryRun bool) error {
+func evict(r *kinds.Context, pod *corev1.Pod, options *metav1.DeleteOptions, pinned string, dryRun bool) (runtime.Object, error) {
 	w := kinds.Write{
 		User: r.User, Agent: r.Agent, Resource: podsGR(), Namespace: pod.Namespace, Name: pod.Name, Cause: r.Cause, DryRun: dryRun,
 		GracePeriodSeconds: options.GracePeriodSeconds,
@@ -233,14 +234,14 @@ func evict(r *kinds.Context, pod *corev1.Pod, options *metav1.DeleteOptions, pin
 	if !dryRun {
 		marked, err := r.Client.Mutate(r.Ctx, markEvicted(r, w))
 		if err != nil {
-			return retryLater(err, pinned, asked)
+			return nil, retryLater(err, pinned, asked)
 		}
 		if w.ResourceVersion != "" {
 			w.ResourceVersion = marked.(*corev1.Pod).ResourceVersion
 		}
 	}
-	_, err := r.Client.Delete(r.Ctx, w)
-	return retryLater(err, pinned, asked)
+	deleted, err := r.Client.Delete(r.Ctx, w)
+	return deleted, retryLater(err, pinned, asked)
 }
 
 // retryLater: a pod that changed while its budget was asked is asked for again, not refused.

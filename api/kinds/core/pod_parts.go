@@ -97,11 +97,12 @@ func onlyResources(p, old *corev1.Pod) {
 	if !sameNames(p.Spec.Containers, old.Spec.Containers) || !sameNames(p.Spec.InitContainers, old.Spec.InitContainers) {
 		return
 	}
-	resources := p.Spec.Resources
+	resources, volumes := p.Spec.Resources, p.Spec.Volumes
 	containers := withResources(old.Spec.Containers, p.Spec.Containers)
 	inits := withResources(old.Spec.InitContainers, p.Spec.InitContainers)
 	p.Spec, p.Status = old.Spec, old.Status
 	p.Spec.Resources, p.Spec.Containers, p.Spec.InitContainers = resources, containers, inits
+	p.Spec.Volumes = volumes
 	keepMeta(p, old)
 }
 

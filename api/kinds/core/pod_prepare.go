@@ -83,7 +83,7 @@ func keepPodResources(p, old *corev1.Pod) {
 // admission, when all containers are known.
 func defaultPodLevelResources(p *corev1.Pod) {
 	r := p.Spec.Resources
-	if r == nil || (len(r.Requests) == 0 && len(r.Limits) == 0) {
+	if !resource.IsPodLevelResourcesSet(p) {
 		return
 	}
 	add := func(list *corev1.ResourceList, name corev1.ResourceName, q corev1.ResourceList) {

@@ -48,7 +48,7 @@ func TestPodsThatAreRefused(t *testing.T) {
 func TestFieldsOfFeaturesThatAreOffAreDropped(t *testing.T) {
 	p := examplePod()
 	p.Spec.EvictionResponders = []corev1.EvictionResponder{{Name: "x"}}
-	p.Spec.Containers[0].Lifecycle = &corev1.Lifecycle{StopSignal: new(corev1.SIGTERM)}
+	p.Spec.Containers[0].HostCgroupNamespace = new(true)
 	pods().Strategy.Default(p)
 	if p.Spec.EvictionResponders == nil {
 		t.Error("dropped before managedFields are computed, which name them")
@@ -56,20 +56,8 @@ func TestFieldsOfFeaturesThatAreOffAreDropped(t *testing.T) {
 	if faults := kindtest.Create(new(kindtest.Cluster).Context(), pods().Strategy, p); faults != nil {
 		t.Fatal(faults)
 	}
-	if p.Spec.EvictionResponders != nil || p.Spec.Containers[0].Lifecycle != nil {
-		t.Errorf("kept: %v %v", p.Spec.EvictionResponders, p.Spec.Containers[0].Lifecycle)
-	}
-}
-
-func TestOwnersOfFilesAreDroppedFromEachSource(t *testing.T) {
-	user := new(int64(5))
-	v := corev1.Volume{VolumeSource: corev1.VolumeSource{
-		EmptyDir:  &corev1.EmptyDirVolumeSource{},
-		ConfigMap: &corev1.ConfigMapVolumeSource{DefaultUser: user, Items: []corev1.KeyToPath{{Key: "k", User: user}}},
-	}}
-	dropVolumeFields(&v)
-	if v.ConfigMap.DefaultUser != nil || v.ConfigMap.Items[0].User != nil {
-		t.Errorf("kept: %+v", v.ConfigMap)
+	if p.Spec.EvictionResponders != nil || p.Spec.Containers[0].HostCgroupNamespace != nil {
+		t.Errorf("kept: %v %v", p.Spec.EvictionResponders, p.Spec.Containers[0].HostCgroupNamespace)
 	}
 }
 

@@ -98,6 +98,9 @@ func changeableFields() []string {
 		"`spec.activeDeadlineSeconds`",
 		"`spec.tolerations` (only additions to existing tolerations)",
 		"`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)",
+		"`spec.schedulingGates` (only deletions of existing scheduling gates)",
+		"`spec.nodeSelector` (only additions, and only while the pod has scheduling gates)",
+		"`spec.affinity.nodeAffinity` (only while the pod has scheduling gates)",
 	}
 }
 

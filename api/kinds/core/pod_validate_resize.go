@@ -8,8 +8,8 @@ import (
 	"kuberow/api/kinds/common"
 )
 
-// The rules of resize: the amounts of cpu and memory may change, in a way that
-// leaves the pod's QoS class as it is; nothing else may, and nothing is taken away.
+// A resize may change the amounts of cpu and memory, and the sizes of volumes in memory. It may not remove an amount,
+// or change the pod's QoS class.
 
 func validatePodResize(_ *kinds.Context, p, old *corev1.Pod) field.ErrorList {
 	whole := field.NewPath("")
@@ -25,38 +25,70 @@ func validatePodResize(_ *kinds.Context, p, old *corev1.Pod) field.ErrorList {
 	if qos.GetPodQOS(old) != qos.ComputePodQOS(p) {
 		f.invalid(path, p.Status.QOSClass, "Pod QOS Class may not change as a result of resizing")
 	}
-	if !canResize(old) {
-		f.forbidden(path, "Pod running on node without support for resize")
-	}
 	undone := p.Spec.DeepCopy()
 	f.podLevelResize(p, old, undone, path)
 	if !f.sameOrder(p, old, path) {
 		return f.all
 	}
-	for i := range old.Spec.InitContainers {
-		f.keptResources(&p.Spec.InitContainers[i].Resources, &old.Spec.InitContainers[i].Resources, path.Child("initContainers").Index(i).Child("resources"))
-	}
 	for i := range old.Spec.Containers {
 		f.keptResources(&p.Spec.Containers[i].Resources, &old.Spec.Containers[i].Resources, path.Child("containers").Index(i).Child("resources"))
 	}
-	f.onlyComputeChanged(undone, &old.Spec, path)
-	if !common.Equal(p.Spec.Volumes, old.Spec.Volumes) {
-		f.forbidden(path.Child("volumes"), "volumes are immutable on resize when InPlacePodVerticalScalingMemoryBackedVolumes feature gate is disabled")
+	for i := range old.Spec.InitContainers {
+		f.initResize(&p.Spec.InitContainers[i], &old.Spec.InitContainers[i], path.Child("initContainers").Index(i))
 	}
+	f.undoSizeLimits(undone.Volumes, old.Spec.Volumes, path.Child("volumes"))
+	if len(f.all) > 0 {
+		return f.all
+	}
+	f.onlyComputeChanged(undone, &old.Spec, path)
+	f.sameVolumes(undone.Volumes, old.Spec.Volumes, path.Child("volumes"))
 	if len(f.all) == 0 && !common.Equal(*undone, old.Spec) {
 		f.forbidden(path, "only cpu and memory resources are mutable")
 	}
 	return f.all
 }
 
-// canResize: a kubelet that can resize reports the resources of what it runs.
-func canResize(p *corev1.Pod) bool {
-	for i := range p.Status.ContainerStatuses {
-		if s := &p.Status.ContainerStatuses[i]; s.State.Running != nil {
-			return s.Resources != nil
+func (f *faults) initResize(c, old *corev1.Container, path *field.Path) {
+	f.keptResources(&c.Resources, &old.Resources, path.Child("resources"))
+	if isSidecar(old) || common.Equal(c.Resources, old.Resources) {
+		return
+	}
+	for _, p := range c.ResizePolicy {
+		if p.RestartPolicy == corev1.RestartContainer {
+			f.forbidden(path, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized")
 		}
 	}
-	return true
+}
+
+// undoSizeLimits gives each emptyDir its old size, and refuses a change to one that is not in memory.
+func (f *faults) undoSizeLimits(volumes, old []corev1.Volume, path *field.Path) {
+	if len(volumes) != len(old) {
+		return
+	}
+	for i, v := range volumes {
+		was := old[i].EmptyDir
+		if v.Name != old[i].Name || v.EmptyDir == nil || was == nil {
+			continue
+		}
+		if v.EmptyDir.Medium != corev1.StorageMediumMemory && !common.Equal(v.EmptyDir.SizeLimit, was.SizeLimit) {
+			f.forbidden(path.Index(i).Child("emptyDir", "sizeLimit"), "sizeLimit is only mutable for memory-backed emptyDir volumes")
+		}
+		v.EmptyDir.SizeLimit = was.SizeLimit
+	}
+}
+
+func (f *faults) sameVolumes(volumes, old []corev1.Volume, path *field.Path) {
+	if len(volumes) != len(old) {
+		f.forbidden(path, "volumes may not be added or removed on resize")
+		return
+	}
+	for i := range volumes {
+		if volumes[i].Name != old[i].Name {
+			f.forbidden(path.Index(i).Child("name"), "volumes may not be renamed or reordered on resize")
+		} else if !common.Equal(volumes[i], old[i]) {
+			f.forbidden(path.Index(i), "only sizeLimit of memory-backed emptyDir volumes is mutable on resize")
+		}
+	}
 }
 
 func (f *faults) podLevelResize(p, old *corev1.Pod, undone *corev1.PodSpec, path *field.Path) {
@@ -157,18 +189,8 @@ func (f *faults) onlyComputeChanged(undone, old *corev1.PodSpec, path *field.Pat
 		}
 	}
 	for i := range undone.InitContainers {
-		c, path := &undone.InitContainers[i], path.Child("initContainers").Index(i)
-		changed := !common.Equal(*c, old.InitContainers[i])
-		if !undo(c, &old.InitContainers[i]) {
-			f.forbidden(path, "only cpu and memory resources for init or sidecar containers are mutable")
-		}
-		if !changed || isSidecar(c) {
-			continue
-		}
-		for _, p := range c.ResizePolicy {
-			if p.RestartPolicy == corev1.RestartContainer {
-				f.forbidden(path, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized")
-			}
+		if !undo(&undone.InitContainers[i], &old.InitContainers[i]) {
+			f.forbidden(path.Child("initContainers").Index(i), "only cpu and memory resources for init or sidecar containers are mutable")
 		}
 	}
 }

@@ -16,8 +16,8 @@ import (
 
 // dropStatusFields takes out what belongs to features that are off.
 func dropStatusFields(s *corev1.PodStatus) {
-	s.NodeAllocatableResourceClaimStatuses = nil
-	s.VolumeHealth = nil
+	s.ExtraNodeAllocatableResources = nil
+	s.VolumeStatuses = nil
 	for _, list := range [][]corev1.ContainerStatus{s.ContainerStatuses, s.InitContainerStatuses, s.EphemeralContainerStatuses} {
 		for i := range list {
 			for j := range list[i].VolumeMounts {

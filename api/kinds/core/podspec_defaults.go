@@ -6,6 +6,7 @@ import (
 	"github.com/distribution/reference"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	resourcehelper "k8s.io/component-helpers/resource"
 )
 
 // Defaults of a PodSpec. A pod and every pod template are filled in by
@@ -84,6 +85,40 @@ func defaultPodOnly(s *corev1.PodSpec) {
 	if s.EnableServiceLinks == nil {
 		s.EnableServiceLinks = new(corev1.DefaultEnableServiceLinks)
 	}
+	eachHTTPGet(s, func(h *corev1.HTTPGetAction) {
+		if h.Protocol == nil {
+			h.Protocol = new(corev1.HTTPProtocolHTTP1)
+		}
+	})
+}
+
+// lacksProtocol reports whether a pod was stored before httpGet.protocol had a default.
+func lacksProtocol(p *corev1.Pod) (lacks bool) {
+	eachHTTPGet(&p.Spec, func(h *corev1.HTTPGetAction) { lacks = lacks || h.Protocol == nil })
+	return lacks
+}
+
+// eachHTTPGet visits the HTTP probes and hooks of all containers.
+func eachHTTPGet(s *corev1.PodSpec, visit func(*corev1.HTTPGetAction)) {
+	inContainer := func(c *corev1.Container) {
+		for _, p := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe, c.StartupProbe} {
+			if p != nil && p.HTTPGet != nil {
+				visit(p.HTTPGet)
+			}
+		}
+		if l := c.Lifecycle; l != nil {
+			for _, h := range []*corev1.LifecycleHandler{l.PostStart, l.PreStop} {
+				if h != nil && h.HTTPGet != nil {
+					visit(h.HTTPGet)
+				}
+			}
+		}
+	}
+	for _, list := range [][]corev1.Container{s.InitContainers, s.Containers} { // ephemeral ones may have neither
+		for i := range list {
+			inContainer(&list[i])
+		}
+	}
 }
 
 func defaultRequests(r *corev1.ResourceRequirements) {
@@ -94,7 +129,7 @@ func defaultRequests(r *corev1.ResourceRequirements) {
 		r.Requests = make(corev1.ResourceList, len(r.Limits))
 	}
 	for name, limit := range r.Limits {
-		if _, set := r.Requests[name]; !set {
+		if _, set := r.Requests[name]; !set && !resourcehelper.IsLimitOnlyResource(name) {
 			r.Requests[name] = limit.DeepCopy()
 		}
 	}

@@ -5,10 +5,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// Fields of alpha features. v1.37 serves them only behind a gate; when that is
-// off, as here, they vanish in silence when an object is prepared: after its
-// managedFields were computed, so those name them all the same. Nothing that was
-// stored has any, so an update needs not keep one.
+// Upstream silently drops the fields of features that are off, after it has computed managedFields, so those still
+// name them. No stored object has such a field, so an update has none to keep.
 
 // DropTemplateFields takes them out of a pod template; workload kinds call it.
 func DropTemplateFields(t *corev1.PodTemplateSpec) { dropPodFields(&t.Spec) }
@@ -16,105 +14,19 @@ func DropTemplateFields(t *corev1.PodTemplateSpec) { dropPodFields(&t.Spec) }
 func dropPodFields(s *corev1.PodSpec) {
 	s.SchedulingGroup = nil
 	s.EvictionResponders = nil
-	for i := range s.Volumes {
-		dropVolumeFields(&s.Volumes[i])
+	// Dropping Isolated would give the pod a network that its author ruled out, so validation refuses it instead.
+	if s.PodNetwork != nil && *s.PodNetwork == corev1.PodNetworkDefault {
+		s.PodNetwork = nil
 	}
 	eachContainer(s, nil, func(c *corev1.Container, _ *field.Path) {
+		c.HostCgroupNamespace = nil
+		if c.SecurityContext != nil {
+			c.SecurityContext.CgroupOptions = nil
+		}
 		for i := range c.VolumeMounts {
 			c.VolumeMounts[i].BindMountOptions = nil
 		}
-		for _, p := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe, c.StartupProbe} {
-			if p == nil {
-				continue
-			}
-			dropProtocol(p.HTTPGet)
-			if p.GRPC != nil {
-				p.GRPC.Mode = nil
-			}
-		}
-		dropStopSignal(c)
-		if l := c.Lifecycle; l != nil {
-			for _, h := range []*corev1.LifecycleHandler{l.PostStart, l.PreStop} {
-				if h != nil {
-					dropProtocol(h.HTTPGet)
-				}
-			}
-		}
 	})
-}
-
-// dropStopSignal leaves no lifecycle behind in which there was nothing else.
-func dropStopSignal(c *corev1.Container) {
-	if c.Lifecycle == nil || c.Lifecycle.StopSignal == nil {
-		return
-	}
-	c.Lifecycle.StopSignal = nil
-	if *c.Lifecycle == (corev1.Lifecycle{}) {
-		c.Lifecycle = nil
-	}
-}
-
-func dropProtocol(h *corev1.HTTPGetAction) {
-	if h != nil {
-		h.Protocol = nil
-	}
-}
-
-// dropVolumeFields takes out the owner of files and the mode of an emptyDir, of each source that is
-// named: that there is more than one is told later, and not where a StatefulSet's claim takes the place of the volume.
-func dropVolumeFields(v *corev1.Volume) {
-	if v.EmptyDir != nil {
-		v.EmptyDir.Mode = nil
-	}
-	if v.Secret != nil {
-		v.Secret.DefaultUser = nil
-		dropKeyUsers(v.Secret.Items)
-	}
-	if v.ConfigMap != nil {
-		v.ConfigMap.DefaultUser = nil
-		dropKeyUsers(v.ConfigMap.Items)
-	}
-	if v.DownwardAPI != nil {
-		v.DownwardAPI.DefaultUser = nil
-		dropFileUsers(v.DownwardAPI.Items)
-	}
-	if v.Projected != nil {
-		v.Projected.DefaultUser = nil
-		for i := range v.Projected.Sources {
-			dropSourceUsers(&v.Projected.Sources[i])
-		}
-	}
-}
-
-// dropSourceUsers looks at the first kind of source that is named, as upstream does: more than one is refused
-// later, but not where the volume gives way to a claim.
-func dropSourceUsers(s *corev1.VolumeProjection) {
-	switch {
-	case s.Secret != nil:
-		dropKeyUsers(s.Secret.Items)
-	case s.DownwardAPI != nil:
-		dropFileUsers(s.DownwardAPI.Items)
-	case s.ConfigMap != nil:
-		dropKeyUsers(s.ConfigMap.Items)
-	case s.ServiceAccountToken != nil:
-		s.ServiceAccountToken.User = nil
-	case s.ClusterTrustBundle != nil:
-		s.ClusterTrustBundle.User = nil
-	case s.PodCertificate != nil:
-		s.PodCertificate.User = nil
-	}
-}
-
-func dropKeyUsers(items []corev1.KeyToPath) {
-	for i := range items {
-		items[i].User = nil
-	}
-}
-
-func dropFileUsers(items []corev1.DownwardAPIVolumeFile) {
-	for i := range items {
-		items[i].User = nil
-	}
 }
 
 // dropInitAnnotations: init containers were annotations once.

@@ -74,6 +74,7 @@ func (c *podCheck) run() {
 	c.checkHostProcess()
 	c.checkHostUsers()
 	c.checkHostname()
+	c.checkNetwork()
 	c.checkNames()
 	c.checkOS()
 	c.checkFileKeys()

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
 )
 
@@ -191,7 +192,7 @@ func (f *faults) tolerations(list []corev1.Toleration, path *field.Path) {
 	for i, t := range list {
 		path := path.Index(i)
 		if t.Key != "" {
-			f.add(labelName(t.Key, path.Child("key")))
+			f.add(kinds.Late(labelName(t.Key, path.Child("key"))...))
 		} else if t.Operator != corev1.TolerationOpExists {
 			f.invalid(path.Child("operator"), t.Operator, "operator must be Exists when `key` is empty, which means \"match all values and all keys\"")
 		}

@@ -7,6 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"kuberow/internal/model/podspec"
 )
 
 // Probes and lifecycle hooks: one action each, of the kinds that either may have.
@@ -68,6 +70,20 @@ func (c *podCheck) checkLifecycle(l *corev1.Lifecycle, path *field.Path) {
 			c.checkAction(action{exec: h.hook.Exec, http: h.hook.HTTPGet, tcp: h.hook.TCPSocket, sleep: h.hook.Sleep}, path.Child(h.name))
 		}
 	}
+	if l.StopSignal != nil {
+		c.checkStopSignal(*l.StopSignal, path.Child("stopSignal"))
+	}
+}
+
+func (c *podCheck) checkStopSignal(signal corev1.Signal, path *field.Path) {
+	switch {
+	case c.spec.OS == nil:
+		c.forbidden(path, "may not be set for containers with empty `spec.os.name`")
+	case c.spec.OS.Name == corev1.Windows:
+		oneOf(&c.faults, path, signal, corev1.SIGKILL, corev1.SIGTERM)
+	case c.spec.OS.Name == corev1.Linux:
+		oneOf(&c.faults, path, signal, podspec.Signals()...)
+	}
 }
 
 func (c *podCheck) checkAction(a action, path *field.Path) {
@@ -91,6 +107,9 @@ func (c *podCheck) checkAction(a action, path *field.Path) {
 	}
 	if a.grpc != nil && only("grpc") {
 		c.portOrName(intstr.FromInt32(a.grpc.Port), path.Child("grpc", "port"))
+		if a.grpc.Mode != nil {
+			oneOf(&c.faults, path.Child("grpc", "mode"), *a.grpc.Mode, corev1.GRPCProbeModePlaintext, corev1.GRPCProbeModeTLS)
+		}
 	}
 	if a.sleep != nil && only("sleep") {
 		if grace := c.spec.TerminationGracePeriodSeconds; grace != nil && (a.sleep.Seconds < 0 || a.sleep.Seconds > *grace) {
@@ -110,6 +129,15 @@ func (c *podCheck) checkHTTPGet(h *corev1.HTTPGetAction, path *field.Path) {
 	oneOf(&c.faults, path.Child("scheme"), h.Scheme, corev1.URISchemeHTTP, corev1.URISchemeHTTPS)
 	for _, header := range h.HTTPHeaders {
 		c.invalids(path.Child("httpHeaders"), header.Name, validation.IsHTTPHeaderName(header.Name))
+	}
+	switch {
+	case h.Protocol == nil:
+	case *h.Protocol != corev1.HTTPProtocolHTTP2:
+		oneOf(&c.faults, path.Child("protocol"), *h.Protocol, corev1.HTTPProtocolHTTP1, corev1.HTTPProtocolHTTP2)
+	case h.Scheme != corev1.URISchemeHTTP:
+		c.invalid(path.Child("protocol"), *h.Protocol, "is only supported with HTTP (H2C)")
+	case h.Host != "":
+		c.invalid(path.Child("host"), h.Host, "must be empty when `protocol` is \"HTTP2\"")
 	}
 }
 

@@ -30,6 +30,7 @@ type projection struct {
 
 func (c *podCheck) checkProjected(v *corev1.ProjectedVolumeSource, at *field.Path) {
 	c.mode(v.DefaultMode, at.Child("defaultMode"))
+	c.owner(v.DefaultUser, at.Child("defaultUser"))
 	p := &projection{podCheck: c, at: at, paths: sets.New[string]()}
 	for i := range v.Sources {
 		s, at := &v.Sources[i], at.Child("sources").Index(i)
@@ -102,6 +103,7 @@ func (p *projection) token(t *corev1.ServiceAccountTokenProjection, at *field.Pa
 	} else {
 		p.localPath(t.Path, p.at.Child("path"))
 	}
+	p.owner(t.User, at.Child("user"))
 }
 
 func (p *projection) trustBundle(b *corev1.ClusterTrustBundleProjection, at *field.Path) {
@@ -128,6 +130,7 @@ func (p *projection) trustBundle(b *corev1.ClusterTrustBundleProjection, at *fie
 		p.required(at, "either name or signerName must be specified")
 	}
 	p.named(b.Path, at.Child("path"))
+	p.owner(b.User, at.Child("user"))
 	p.localPath(b.Path, at.Child("path"))
 	if p.paths.Has(b.Path) {
 		p.invalid(p.at, b.Path, "conflicting duplicate paths")
@@ -146,6 +149,7 @@ func bundleName(name string) []string {
 func (p *projection) certificate(s *corev1.PodCertificateProjection, at *field.Path) {
 	p.add(common.SignerName(s.SignerName, at.Child("signerName")))
 	p.add(common.UserAnnotations(s.UserAnnotations, at.Child("userAnnotations")))
+	p.owner(s.User, at.Child("user"))
 	oneOf(&p.faults, at.Child("keyType"), s.KeyType, "RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519")
 	if n := s.MaxExpirationSeconds; n != nil {
 		at := at.Child("maxExpirationSeconds")

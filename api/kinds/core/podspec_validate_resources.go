@@ -84,6 +84,9 @@ func ValidateContainerResourceName(name corev1.ResourceName, path *field.Path) f
 }
 
 func podResourceName(name corev1.ResourceName, path *field.Path) field.ErrorList {
+	if name == corev1.ResourcePID { // checkPodResources refuses it in other words
+		return nil
+	}
 	all := resourceName(name, path)
 	if len(all) == 0 && !resource.IsSupportedPodLevelResource(name) {
 		all = append(all, field.NotSupported(path, name, sets.List(resource.SupportedPodLevelResources())))
@@ -97,16 +100,22 @@ func resourceAmount(name corev1.ResourceName, q apiresource.Quantity, path *fiel
 	if q.Sign() < 0 {
 		all = append(all, field.Invalid(path, q.String(), apivalidation.IsNegativeErrorMsg))
 	}
-	if isWhole(name) && q.MilliValue()%1000 != 0 {
+	if isWhole(name) && isFractional(q) {
 		all = append(all, field.Invalid(path, q, notInteger))
 	}
 	return all
 }
 
+func isFractional(q apiresource.Quantity) bool {
+	_, exact := q.AsScale(0)
+	return !exact
+}
+
 func isWhole(name corev1.ResourceName) bool {
 	switch name {
 	case corev1.ResourcePods, corev1.ResourceQuotas, corev1.ResourceServices, corev1.ResourceReplicationControllers, corev1.ResourceSecrets,
-		corev1.ResourceConfigMaps, corev1.ResourcePersistentVolumeClaims, corev1.ResourceServicesNodePorts, corev1.ResourceServicesLoadBalancers:
+		corev1.ResourceConfigMaps, corev1.ResourcePersistentVolumeClaims, corev1.ResourceServicesNodePorts, corev1.ResourceServicesLoadBalancers,
+		corev1.ResourcePID:
 		return true
 	}
 	return isExtended(name)
@@ -127,7 +136,14 @@ func (c *podCheck) checkRequirements(r *corev1.ResourceRequirements, path *field
 	}
 	for _, name := range common.Keys(r.Requests) {
 		amount := r.Requests[name]
-		c.checkAmount(name, amount, requests.Key(string(name)), named)
+		at := requests.Key(string(name))
+		c.checkAmount(name, amount, at, named)
+		if resource.IsLimitOnlyResource(name) {
+			if len(named(name, at)) == 0 {
+				c.forbidden(at, string(name)+" may only be specified in limits, not requests")
+			}
+			continue
+		}
 		if limit, has := r.Limits[name]; has {
 			if amount.Cmp(limit) != 0 && !canOvercommit(name) {
 				c.invalid(requests, amount.String(), fmt.Sprintf("must be equal to %s limit of %s", name, limit.String()))
@@ -262,6 +278,9 @@ func (c *podCheck) checkPodResources(path *field.Path) {
 		c.forbidden(path.Child("claims"), "claims may not be set for Resources at pod-level")
 	}
 	c.checkRequirements(r, path, podResourceName)
+	if _, has := r.Limits[corev1.ResourcePID]; has {
+		c.forbidden(path.Child("limits").Key(string(corev1.ResourcePID)), "requires the PerPodPIDLimit feature gate")
+	}
 	pod := &corev1.Pod{Spec: *c.spec}
 	sum := resource.AggregateContainerRequests(pod, resource.PodResourcesOptions{})
 	for _, name := range common.Keys(sum) {
@@ -278,12 +297,20 @@ func (c *podCheck) checkPodResources(path *field.Path) {
 		}
 	}
 	for i := range c.spec.Containers {
-		list := c.spec.Containers[i].Resources.Limits
-		for _, name := range common.Keys(list) {
-			of, has := r.Limits[name]
-			if limit := list[name]; has && limit.Cmp(of) > 0 {
-				c.invalid(path.Child("containers").Index(i).Key(string(name)).Child("limits"), limit.String(), "must be less than or equal to pod limits of "+of.String())
-			}
+		c.withinPodLimits(&c.spec.Containers[i], func(name string) *field.Path {
+			return path.Child("containers").Index(i).Key(name).Child("limits")
+		})
+	}
+	for i := range c.spec.InitContainers {
+		c.withinPodLimits(&c.spec.InitContainers[i], c.path.Child("initContainers").Index(i).Child("resources", "limits").Key)
+	}
+}
+
+func (c *podCheck) withinPodLimits(ctr *corev1.Container, at func(name string) *field.Path) {
+	for _, name := range common.Keys(ctr.Resources.Limits) {
+		of, has := c.spec.Resources.Limits[name]
+		if limit := ctr.Resources.Limits[name]; has && limit.Cmp(of) > 0 {
+			c.invalid(at(string(name)), limit.String(), "must be less than or equal to pod limits of "+of.String())
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"kuberow/api/kinds"
 )
 
 // Security contexts of pods and containers.
@@ -119,6 +121,9 @@ func (c *podCheck) checkSeccomp(p *corev1.SeccompProfile, path *field.Path) {
 		c.required(path.Child("type"), "type is required when seccompProfile is set")
 	} else {
 		oneOf(&c.faults, path.Child("type"), p.Type, corev1.SeccompProfileTypeLocalhost, corev1.SeccompProfileTypeRuntimeDefault, corev1.SeccompProfileTypeUnconfined)
+	}
+	if p.OCI != nil && p.Type != corev1.SeccompProfileTypeOCI {
+		c.add(kinds.Late(field.Invalid(path.Child("oci"), "", "may only be specified when `type` is \"OCI\"")))
 	}
 	path = path.Child("localhostProfile")
 	switch {

@@ -71,6 +71,9 @@ func (c *podCheck) checkSource(v *corev1.Volume, at *field.Path) {
 		if e.SizeLimit != nil && e.SizeLimit.Sign() < 0 {
 			c.forbidden(at.Child("emptyDir", "sizeLimit"), "SizeLimit field must be a valid resource quantity")
 		}
+		if e.Mode != nil && (*e.Mode > 0o1777 || *e.Mode < 0) {
+			c.invalid(at.Child("emptyDir", "mode"), *e.Mode, "must be a number between 0 and 01777 (octal), both inclusive")
+		}
 	}
 	source(v.HostPath != nil, "hostPath", func(at *field.Path) { c.checkHostPath(v.HostPath, at) })
 	source(v.GitRepo != nil, "gitRepo", func(at *field.Path) { c.checkGitRepo(v.GitRepo, at) })
@@ -82,7 +85,7 @@ func (c *podCheck) checkSource(v *corev1.Volume, at *field.Path) {
 	})
 	source(v.Secret != nil, "secret", func(at *field.Path) {
 		c.named(v.Secret.SecretName, at.Child("secretName"))
-		c.files(v.Secret.DefaultMode, v.Secret.Items, at)
+		c.files(v.Secret.DefaultMode, v.Secret.DefaultUser, v.Secret.Items, at)
 	})
 	source(v.NFS != nil, "nfs", func(at *field.Path) { c.checkNFS(v.NFS, at) })
 	source(v.ISCSI != nil, "iscsi", func(at *field.Path) { c.podISCSI(v.ISCSI, at) })
@@ -106,7 +109,7 @@ func (c *podCheck) checkSource(v *corev1.Volume, at *field.Path) {
 	source(v.FlexVolume != nil, "flexVolume", func(at *field.Path) { c.flex(v.FlexVolume.Driver, v.FlexVolume.Options, at) })
 	source(v.ConfigMap != nil, "configMap", func(at *field.Path) {
 		c.named(v.ConfigMap.Name, at.Child("name"))
-		c.files(v.ConfigMap.DefaultMode, v.ConfigMap.Items, at)
+		c.files(v.ConfigMap.DefaultMode, v.ConfigMap.DefaultUser, v.ConfigMap.Items, at)
 	})
 	c.vendorSources(v, source)
 	source(v.Projected != nil, "projected", func(at *field.Path) { c.checkProjected(v.Projected, at) })
@@ -125,6 +128,12 @@ func (c *podCheck) checkSource(v *corev1.Volume, at *field.Path) {
 func (f *faults) named(name string, at *field.Path) {
 	if name == "" {
 		f.required(at, "")
+	}
+}
+
+func (f *faults) owner(user *int64, at *field.Path) {
+	if user != nil {
+		f.invalids(at, *user, validation.IsValidUserID(*user))
 	}
 }
 
@@ -161,13 +170,15 @@ func (f *faults) checkGitRepo(g *corev1.GitRepoVolumeSource, at *field.Path) {
 
 func (c *podCheck) checkDownwardAPI(d *corev1.DownwardAPIVolumeSource, at *field.Path) {
 	c.mode(d.DefaultMode, at.Child("defaultMode"))
+	c.owner(d.DefaultUser, at.Child("defaultUser"))
 	for i := range d.Items {
 		c.downwardFile(&d.Items[i], at)
 	}
 }
 
-func (c *podCheck) files(mode *int32, items []corev1.KeyToPath, at *field.Path) {
+func (c *podCheck) files(mode *int32, user *int64, items []corev1.KeyToPath, at *field.Path) {
 	c.mode(mode, at.Child("defaultMode"))
+	c.owner(user, at.Child("defaultUser"))
 	for i := range items {
 		c.keyToPath(&items[i], at.Child("items").Index(i))
 	}
@@ -178,6 +189,7 @@ func (c *podCheck) keyToPath(k *corev1.KeyToPath, at *field.Path) {
 	c.named(k.Path, at.Child("path"))
 	c.localPath(k.Path, at.Child("path"))
 	c.mode(k.Mode, at.Child("mode"))
+	c.owner(k.User, at.Child("user"))
 }
 
 func (c *podCheck) downwardFile(d *corev1.DownwardAPIVolumeFile, at *field.Path) {
@@ -201,6 +213,7 @@ func (c *podCheck) downwardFile(d *corev1.DownwardAPIVolumeFile, at *field.Path)
 		c.required(at, "one of fieldRef and resourceFieldRef is required")
 	}
 	c.mode(d.Mode, at.Child("mode"))
+	c.owner(d.User, at.Child("user"))
 }
 
 func (c *podCheck) checkCSI(s *corev1.CSIVolumeSource, at *field.Path) {

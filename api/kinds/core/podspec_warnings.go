@@ -208,7 +208,7 @@ func (w *warnings) repeated(s *corev1.PodSpec, path *field.Path) {
 // fractions: there are no parts of a byte.
 func (w *warnings) fractions(list corev1.ResourceList, path *field.Path) {
 	for _, name := range []corev1.ResourceName{corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		if q, has := list[name]; has && q.MilliValue()%1000 != 0 {
+		if q, has := list[name]; has && isFractional(q) {
 			w.add("%s: fractional byte value %q is invalid, must be an integer", path.Key(string(name)), q.String())
 		}
 	}

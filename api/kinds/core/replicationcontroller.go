@@ -91,5 +91,5 @@ func replicationControllerWarnings(_ *kinds.Context, c, old *corev1.ReplicationC
 	if c.Generation == old.Generation {
 		return nil
 	}
-	return PodTemplateWarnings(old.Spec.Template, path) // as upstream, which takes the old template for the new one
+	return PodTemplateWarnings(c.Spec.Template, path)
 }

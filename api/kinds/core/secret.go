@@ -112,7 +112,7 @@ func secretJSON(s *corev1.Secret, key string, data *field.Path) field.ErrorList 
 }
 
 func validateSecretUpdate(r *kinds.Context, s, old *corev1.Secret) field.ErrorList {
-	all := common.Immutable(s.Type, old.Type, field.NewPath("type"))
+	all := common.FrozenLate(s.Type, old.Type, field.NewPath("type"))
 	if old.Immutable != nil && *old.Immutable {
 		if s.Immutable == nil || !*s.Immutable {
 			all = append(all, immutableSet("immutable"))

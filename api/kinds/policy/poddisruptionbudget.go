@@ -2,7 +2,6 @@ package policy
 
 import (
 	policyv1 "k8s.io/api/policy/v1"
-	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
@@ -68,7 +67,7 @@ func validate(_ *kinds.Context, b *policyv1.PodDisruptionBudget) field.ErrorList
 
 func validateStatus(_ *kinds.Context, b, _ *policyv1.PodDisruptionBudget) field.ErrorList {
 	s, path := &b.Status, field.NewPath("status")
-	all := metav1validation.ValidateConditions(s.Conditions, path.Child("conditions"))
+	all := common.Conditions(s.Conditions, path.Child("conditions"))
 	for _, n := range []struct {
 		name  string
 		value int32

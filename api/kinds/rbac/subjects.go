@@ -73,5 +73,5 @@ func validateSubject(s rbacv1.Subject, namespaced bool, path *field.Path) field.
 // validateRoleRefUpdate: who may bind a role was decided when the binding was
 // made, so it cannot be pointed at another role.
 func validateRoleRefUpdate(ref, old rbacv1.RoleRef) field.ErrorList {
-	return common.Immutable(ref, old, field.NewPath("roleRef"))
+	return common.FrozenLate(ref, old, field.NewPath("roleRef"))
 }

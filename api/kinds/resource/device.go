@@ -8,17 +8,20 @@ import (
 	"slices"
 
 	resourcev1 "k8s.io/api/resource/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds/common"
 )
 
-// validateDevice: old is the device of that name before, nil when there was none. What is as it was is not looked at.
-func validateDevice(d, old *resourcev1.Device, placed bool, path *field.Path) field.ErrorList {
+func validateDevice(d *resourcev1.Device, path *field.Path) field.ErrorList {
 	all := common.DNSLabel(d.Name, path.Child("name"))
 	const max = resourcev1.ResourceSliceMaxAttributesAndCapacitiesPerDevice
 	if n := len(d.Attributes) + len(d.Capacity); n > max {
 		all = append(all, field.Invalid(path, n, fmt.Sprintf("the total number of attributes and capacities must not exceed %d", max)))
+	}
+	if n, max := countValues(d.Attributes), resourcev1.ResourceSliceMaxAttributeValuesPerDevice; n > max {
+		all = append(all, field.Invalid(path, n, fmt.Sprintf("the total number of attribute values must not exceed %d", max)))
 	}
 	attributes, taints := path.Child("attributes"), path.Child("taints")
 	for _, name := range sorted(d.Attributes) {
@@ -26,18 +29,13 @@ func validateDevice(d, old *resourcev1.Device, placed bool, path *field.Path) fi
 		a := d.Attributes[name]
 		all = append(all, validateAttribute(&a, attributes.Key(shorten(string(name), maxQualifiedName)))...)
 	}
-	if old == nil || !common.Equal(old.Capacity, d.Capacity) {
-		all = append(all, validateCapacity(d, path.Child("capacity"))...)
-	}
-	if old == nil || !common.Equal(old.Taints, d.Taints) {
-		all = append(all, common.AtMost(d.Taints, resourcev1.DeviceTaintsMaxLength, taints)...)
-		all = append(all, each(d.Taints, resourcev1.DeviceTaintsMaxLength, taints, validateTaint)...)
-	}
+	all = append(all, validateCapacity(d, path.Child("capacity"))...)
+	all = append(all, common.AtMost(d.Taints, resourcev1.DeviceTaintsMaxLength, taints)...)
+	all = append(all, each(d.Taints, resourcev1.DeviceTaintsMaxLength, taints, validateTaint)...)
 	all = append(all, each(d.ConsumesCounters, resourcev1.ResourceSliceMaxDeviceCounterConsumptionsPerDevice, path.Child("consumesCounters"),
 		func(c *resourcev1.DeviceCounterConsumption, at *field.Path) field.ErrorList {
 			return common.MaxKeys(c.Counters, resourcev1.ResourceSliceMaxCountersPerDeviceCounterConsumption, at.Child("counters"))
 		})...)
-	all = append(all, validateDevicePlace(d, placed, path)...)
 	return append(all, validateBinding(d.BindingConditions, d.BindingFailureConditions, path)...)
 }
 
@@ -81,24 +79,67 @@ func validateBinding(conditions, failures []string, path *field.Path) field.Erro
 	return all
 }
 
+// number is a version's number, short enough for 64 bits.
+const number = `(0|[1-9]\d{0,17})`
+
 // semver is the grammar of semver.org, version 2.0.0.
-var semver = regexp.MustCompile(`^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)` +
-	`(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?` +
+var semver = regexp.MustCompile(`^` + number + `\.` + number + `\.` + number +
+	`(-(` + number + `|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(` + number + `|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?` +
 	`(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$`)
 
+func countValues(attributes map[resourcev1.QualifiedName]resourcev1.DeviceAttribute) (n int) {
+	for _, a := range attributes {
+		n += max(1, len(a.BoolValues)+len(a.IntValues)+len(a.StringValues)+len(a.VersionValues))
+	}
+	return n
+}
+
 func validateAttribute(a *resourcev1.DeviceAttribute, path *field.Path) field.ErrorList {
-	const max = resourcev1.DeviceAttributeMaxValueLength
 	var all field.ErrorList
 	if a.StringValue != nil {
-		all = append(all, common.MaxBytes(*a.StringValue, max, path.Child("string"))...)
+		all = validateText(a.StringValue, path.Child("string"))
 	}
-	if v := a.VersionValue; v != nil {
-		if !semver.MatchString(*v) {
-			all = append(all, field.Invalid(path.Child("version"), *v, "must be a string compatible with semver.org spec 2.0.0"))
-		}
-		all = append(all, common.MaxBytes(*v, max, path.Child("version"))...)
+	if a.VersionValue != nil {
+		all = append(all, validateVersion(a.VersionValue, path.Child("version"))...)
+	}
+	return slices.Concat(all, notEmpty(a.BoolValues, path.Child("bools")), notEmpty(a.IntValues, path.Child("ints")),
+		notEmpty(a.StringValues, path.Child("strings")),
+		notEmpty(a.VersionValues, path.Child("versions")), each(a.VersionValues, len(a.VersionValues), path.Child("versions"), validateVersion))
+}
+
+func notEmpty[T any](values []T, path *field.Path) field.ErrorList {
+	if values != nil && len(values) == 0 {
+		return field.ErrorList{field.Invalid(path, values, "must not be empty if specified")}
+	}
+	return nil
+}
+
+func validateText(text *string, path *field.Path) field.ErrorList {
+	return common.MaxBytes(*text, resourcev1.DeviceAttributeMaxValueLength, path)
+}
+
+func validateVersion(v *string, path *field.Path) field.ErrorList {
+	var all field.ErrorList
+	if !semver.MatchString(*v) {
+		all = append(all, field.Invalid(path, *v, "must be a string compatible with semver.org spec 2.0.0, with at most 18 digits in numbers"))
+	}
+	return append(all, validateText(v, path)...)
+}
+
+// validateCapacityNames checks the keys of requested or consumed capacities.
+func validateCapacityNames(amounts map[resourcev1.QualifiedName]resource.Quantity, path *field.Path) field.ErrorList {
+	var all field.ErrorList
+	for _, name := range sorted(amounts) {
+		all = append(all, qualifiedName(string(name), path)...)
 	}
 	return all
+}
+
+func validateCapacityRequests(c *resourcev1.CapacityRequirements, path *field.Path) field.ErrorList {
+	if c == nil {
+		return nil
+	}
+	return validateCapacityNames(c.Requests, path.Child("capacity", "requests"))
 }
 
 // sorted gives the keys in order, so that the same object gets the same answer.

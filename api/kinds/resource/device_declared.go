@@ -3,10 +3,7 @@
 package resource
 
 import (
-	"context"
-
 	resourcev1 "k8s.io/api/resource/v1"
-	"k8s.io/apimachinery/pkg/api/operation"
 	"k8s.io/apimachinery/pkg/api/validate"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds/common"
@@ -25,7 +22,11 @@ func declaredSlice(spec, old *resourcev1.ResourceSliceSpec) field.ErrorList {
 	return append(all, declaredList(spec.SharedCounters, resourcev1.ResourceSliceMaxCounterSets, path.Child("sharedCounters"),
 		func(a, b *resourcev1.CounterSet) bool { return a.Name == b.Name },
 		func(c *resourcev1.CounterSet, at *field.Path) field.ErrorList {
-			return declaredCounters("name", c.Name, c.Counters, at)
+			all := declaredCounters("name", c.Name, c.Counters, at)
+			for _, name := range sorted(c.Counters) {
+				all = append(all, declared(resourcev1.Validate_Counter, at.Child("counters").Key(name), new(c.Counters[name]), nil)...)
+			}
+			return all
 		})...)
 }
 
@@ -33,12 +34,16 @@ func declaredDevice(d *resourcev1.Device, path *field.Path) field.ErrorList {
 	var all field.ErrorList
 	for _, name := range sorted(d.Attributes) {
 		a := d.Attributes[name]
-		all = append(all, declaredAttribute(&a, path.Child("attributes").Key(string(name)))...)
+		all = append(all, declared(resourcev1.Validate_DeviceAttribute, path.Child("attributes").Key(string(name)), &a, nil)...)
 	}
 	all = append(all, declaredList(d.ConsumesCounters, resourcev1.ResourceSliceMaxDeviceCounterConsumptionsPerDevice, path.Child("consumesCounters"),
 		func(a, b *resourcev1.DeviceCounterConsumption) bool { return a.CounterSet == b.CounterSet },
 		func(c *resourcev1.DeviceCounterConsumption, at *field.Path) field.ErrorList {
-			return declaredCounters("counterSet", c.CounterSet, c.Counters, at)
+			all := declaredCounters("counterSet", c.CounterSet, c.Counters, at)
+			for _, name := range sorted(c.Counters) {
+				all = append(all, declared(resourcev1.Validate_CounterRequirement, at.Child("counters").Key(name), new(c.Counters[name]), nil)...)
+			}
+			return all
 		})...)
 	all = append(all, declaredList(d.Taints, len(d.Taints), path.Child("taints"), nil, func(t *resourcev1.DeviceTaint, at *field.Path) field.ErrorList {
 		return common.OneOf(t.Effect, at.Child("effect"), resourcev1.DeviceTaintEffectNoExecute, resourcev1.DeviceTaintEffectNoSchedule, resourcev1.DeviceTaintEffectNone)
@@ -51,23 +56,8 @@ func declaredBinding(conditions, failures []string, path *field.Path) field.Erro
 	return append(all, common.AtMost(failures, resourcev1.BindingFailureConditionsMaxSize, path.Child("bindingFailureConditions"))...)
 }
 
-// declaredAttribute: an attribute has one value. The lists of values are members too, though a gate keeps them empty.
-func declaredAttribute(a *resourcev1.DeviceAttribute, path *field.Path) field.ErrorList {
-	member := func(name string) validate.UnionMember { return validate.NewUnionMember(name) }
-	union := validate.NewUnionMembership(member("int"), member("bool"), member("string"), member("version"),
-		member("ints"), member("bools"), member("strings"), member("versions"))
-	type is = validate.ExtractorFn[*resourcev1.DeviceAttribute, bool]
-	unset := is(func(*resourcev1.DeviceAttribute) bool { return false })
-	return validate.Union(context.Background(), operation.Operation{}, path, a, nil, union,
-		func(a *resourcev1.DeviceAttribute) bool { return a.IntValue != nil },
-		func(a *resourcev1.DeviceAttribute) bool { return a.BoolValue != nil },
-		func(a *resourcev1.DeviceAttribute) bool { return a.StringValue != nil },
-		func(a *resourcev1.DeviceAttribute) bool { return a.VersionValue != nil },
-		unset, unset, unset, unset)
-}
-
 // declaredCounters checks a set of counters that is called name in the field called what.
-func declaredCounters(what, name string, counters map[string]resourcev1.Counter, path *field.Path) field.ErrorList {
+func declaredCounters[C any](what, name string, counters map[string]C, path *field.Path) field.ErrorList {
 	all := common.Wanted(name, path.Child(what), validate.ShortName)
 	if len(counters) == 0 {
 		return append(all, field.Required(path.Child("counters"), ""))

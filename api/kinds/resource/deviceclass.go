@@ -14,6 +14,7 @@ func deviceClasses() kinds.Behavior {
 		Hub:            common.Version[resourcev1.DeviceClass, resourcev1.DeviceClassList](resourcev1.SchemeGroupVersion),
 		ReturnsDeleted: true,
 		Strategy: kinds.Strategy[*resourcev1.DeviceClass]{
+			Drop:             func(obj *resourcev1.DeviceClass) { obj.Spec.ExtendedResourceRequest = nil },
 			PrepareForCreate: func(_ *kinds.Context, obj *resourcev1.DeviceClass) { obj.Generation = 1 },
 			PrepareForUpdate: func(_ *kinds.Context, obj, old *resourcev1.DeviceClass) {
 				common.BumpGeneration(obj, old, !common.Equal(obj.Spec, old.Spec))

@@ -89,12 +89,14 @@ func validateRequest(r *resourcev1.DeviceRequest, path *field.Path) field.ErrorL
 	case r.Exactly != nil:
 		e, path := r.Exactly, path.Child("exactly")
 		all = append(all, className(e.DeviceClassName, path.Child("deviceClassName"))...)
-		return append(all, validateWanted(e.Selectors, e.AllocationMode, e.Count, e.Tolerations, path)...)
+		all = append(all, validateWanted(e.Selectors, e.AllocationMode, e.Count, e.Tolerations, path)...)
+		return append(all, validateCapacityRequests(e.Capacity, path)...)
 	}
 	return append(all, each(r.FirstAvailable, resourcev1.FirstAvailableDeviceRequestMaxSize, path.Child("firstAvailable"),
 		func(s *resourcev1.DeviceSubRequest, at *field.Path) field.ErrorList {
 			all := common.DNSLabel(s.Name, at.Child("name"))
-			return append(all, validateWanted(s.Selectors, s.AllocationMode, s.Count, s.Tolerations, at)...)
+			all = append(all, validateWanted(s.Selectors, s.AllocationMode, s.Count, s.Tolerations, at)...)
+			return append(all, validateCapacityRequests(s.Capacity, at)...)
 		})...)
 }
 

@@ -6,7 +6,6 @@ import (
 
 	resourcev1 "k8s.io/api/resource/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
@@ -42,6 +41,13 @@ func deviceTaintRules() kinds.Behavior {
 		ValidateUpdate: func(_ *kinds.Context, obj, old *resourcev1.DeviceTaintRule) field.ErrorList {
 			return validateTaintRule(&obj.Spec, &old.Spec)
 		},
+		Warnings: func(_ *kinds.Context, obj, _ *resourcev1.DeviceTaintRule) []string {
+			if s := obj.Spec.DeviceSelector; s == nil || *s != (resourcev1.DeviceTaintSelector{}) {
+				return nil
+			}
+			return []string{"spec.deviceSelector: an empty selector matches every device from every driver in the cluster; " +
+				"set `all: true` to make this explicit and silence this warning"}
+		},
 		ForbidUnconditionalUpdate: true,
 	}
 	status := kinds.Strategy[*resourcev1.DeviceTaintRule]{
@@ -52,7 +58,7 @@ func deviceTaintRules() kinds.Behavior {
 		},
 		ValidateUpdate: func(_ *kinds.Context, obj, _ *resourcev1.DeviceTaintRule) field.ErrorList {
 			path := field.NewPath("status", "conditions")
-			all := metavalidation.ValidateConditions(obj.Status.Conditions, path)
+			all := common.Conditions(obj.Status.Conditions, path)
 			if n := len(obj.Status.Conditions); n > maxRuleConditions {
 				all = append(all, field.TooMany(path, n, maxRuleConditions))
 			}

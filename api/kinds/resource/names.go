@@ -48,7 +48,7 @@ func qualifiedName(name string, path *field.Path) field.ErrorList {
 		return identifier(name, path)
 	}
 	if strings.Contains(id, "/") {
-		return nil
+		return field.ErrorList{field.Invalid(path, name, "must not contain more than one slash")}
 	}
 	var all field.ErrorList
 	if domain == "" {

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"kuberow/api/kinds/common"
 	"kuberow/api/kinds/core"
 )
 
@@ -36,6 +37,9 @@ func (p *place) nodeSelector(s *corev1.NodeSelector) {
 	if s != nil {
 		p.set = append(p.set, "`nodeSelector`")
 		p.all = append(p.all, core.ValidateNodeSelector(s, p.path.Child("nodeSelector"))...)
+		if len(s.NodeSelectorTerms) != 1 {
+			p.all = append(p.all, field.Invalid(p.path.Child("nodeSelector", "nodeSelectorTerms"), common.Internal(s.NodeSelectorTerms), "must have exactly one node selector term"))
+		}
 	}
 }
 

@@ -43,7 +43,7 @@ func resourceClaims() kinds.Behavior {
 		PrepareForUpdate: func(_ *kinds.Context, obj, old *resourcev1.ResourceClaim) {
 			obj.Spec = old.Spec
 			metav1.ResetObjectMetaForStatus(obj, old)
-			dropSkipped(obj)
+			dropCounters(obj)
 			dropDeallocated(obj, old)
 		},
 		ValidateUpdate: validateClaimStatus,
@@ -138,11 +138,11 @@ func dropDeallocated(obj, old *resourcev1.ResourceClaim) {
 	obj.Status.Devices = kept
 }
 
-// dropSkipped removes the node operations to skip, which upstream has behind a gate that is off.
-func dropSkipped(obj *resourcev1.ResourceClaim) {
+// dropCounters removes the consumed counters, which upstream has behind a gate that is off.
+func dropCounters(obj *resourcev1.ResourceClaim) {
 	if a := obj.Status.Allocation; a != nil {
 		for i := range a.Devices.Results {
-			a.Devices.Results[i].SkipNodeOperations = nil
+			a.Devices.Results[i].ConsumedCounters = nil
 		}
 	}
 }

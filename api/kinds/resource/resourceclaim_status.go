@@ -74,7 +74,9 @@ func validateAllocation(a *resourcev1.DeviceAllocationResult, names requestNames
 			all := names.validate(r.Request, at.Child("request"))
 			all = append(all, common.DNSLabel(r.Device, at.Child("device"))...)
 			all = append(all, validateBinding(r.BindingConditions, r.BindingFailureConditions, at)...)
-			return append(all, each(r.Tolerations, len(r.Tolerations), at.Child("tolerations"), validateToleration)...)
+			all = append(all, each(r.Tolerations, len(r.Tolerations), at.Child("tolerations"), validateToleration)...)
+			all = append(all, validateSkipped(r.SkipNodeOperations, at.Child("skipNodeOperations"))...)
+			return append(all, validateCapacityNames(r.ConsumedCapacity, at.Child("consumedCapacity"))...)
 		})
 	return append(all, each(a.Config, maxAllocationConfig, path.Child("config"),
 		func(c *resourcev1.DeviceAllocationConfiguration, at *field.Path) field.ErrorList {

@@ -87,33 +87,41 @@ func validateSlice(spec, old *resourcev1.ResourceSliceSpec) field.ErrorList {
 	if spec.SharedCounters != nil && spec.Devices != nil {
 		all = append(all, field.Invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"))
 	}
-	max, devices := resourcev1.ResourceSliceMaxDevices, path.Child("devices")
-	for i := range spec.Devices {
-		if len(spec.Devices[i].Taints) > 0 || len(spec.Devices[i].ConsumesCounters) > 0 {
-			max = resourcev1.ResourceSliceMaxDevicesWithAdvancedFeatures
+	changed := old == nil || !common.Equal(spec.Devices, old.Devices)
+	if changed {
+		all = append(all, validateDevices(spec.Devices, path.Child("devices"))...)
+	}
+	if changed || !common.Equal(spec.PerDeviceNodeSelection, old.PerDeviceNodeSelection) {
+		placed := spec.PerDeviceNodeSelection != nil && *spec.PerDeviceNodeSelection
+		for i := range spec.Devices {
+			all = append(all, validateDevicePlace(&spec.Devices[i], placed, path.Child("devices").Index(i))...)
 		}
 	}
-	all = append(all, common.AtMost(spec.Devices, max, devices)...)
-	all = append(all, each(spec.Devices, max, devices, func(d *resourcev1.Device, at *field.Path) field.ErrorList {
-		return validateDevice(d, deviceCalled(d.Name, old), spec.PerDeviceNodeSelection != nil && *spec.PerDeviceNodeSelection, at)
-	})...)
-	if len(spec.Devices) <= max {
-		all = append(all, duplicates(spec.Devices, devices, func(d *resourcev1.Device) string { return d.Name })...)
-	}
-	return append(all, each(spec.SharedCounters, resourcev1.ResourceSliceMaxCounterSets, path.Child("sharedCounters"),
+	all = append(all, each(spec.SharedCounters, resourcev1.ResourceSliceMaxCounterSets, path.Child("sharedCounters"),
 		func(c *resourcev1.CounterSet, at *field.Path) field.ErrorList {
 			return common.MaxKeys(c.Counters, resourcev1.ResourceSliceMaxCountersPerCounterSet, at.Child("counters"))
 		})...)
+	return append(all, validateSkipped(spec.SkipNodeOperations, path.Child("skipNodeOperations"))...)
 }
 
-func deviceCalled(name string, spec *resourcev1.ResourceSliceSpec) *resourcev1.Device {
-	if spec == nil {
-		return nil
+func validateDevices(devices []resourcev1.Device, path *field.Path) field.ErrorList {
+	max := resourcev1.ResourceSliceMaxDevices
+	if slices.ContainsFunc(devices, usesAdvancedFeatures) {
+		max = resourcev1.ResourceSliceMaxDevicesWithAdvancedFeatures
 	}
-	if i := slices.IndexFunc(spec.Devices, func(d resourcev1.Device) bool { return d.Name == name }); i >= 0 {
-		return &spec.Devices[i]
+	if len(devices) > max {
+		return common.AtMost(devices, max, path)
 	}
-	return nil
+	return append(each(devices, max, path, validateDevice), duplicates(devices, path, func(d *resourcev1.Device) string { return d.Name })...)
+}
+
+func usesAdvancedFeatures(d resourcev1.Device) bool {
+	for _, a := range d.Attributes {
+		if a.BoolValues != nil || a.IntValues != nil || a.StringValues != nil || a.VersionValues != nil {
+			return true
+		}
+	}
+	return len(d.Taints) > 0 || len(d.ConsumesCounters) > 0
 }
 
 func validatePool(p *resourcev1.ResourcePool, path *field.Path) field.ErrorList {
@@ -132,9 +140,6 @@ func validatePlace(spec *resourcev1.ResourceSliceSpec, path *field.Path) field.E
 	p := place{path: path}
 	p.nodeName(spec.NodeName, "must be either unset or set to a non-empty string")
 	p.nodeSelector(spec.NodeSelector)
-	if s := spec.NodeSelector; s != nil && len(s.NodeSelectorTerms) != 1 {
-		p.all = append(p.all, field.Invalid(path.Child("nodeSelector", "nodeSelectorTerms"), common.Internal(s.NodeSelectorTerms), "must have exactly one node selector term"))
-	}
 	p.flag(spec.AllNodes, "allNodes")
 	p.flag(spec.PerDeviceNodeSelection, "perDeviceNodeSelection")
 	const one = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required"
@@ -143,16 +148,32 @@ func validatePlace(spec *resourcev1.ResourceSliceSpec, path *field.Path) field.E
 
 // dropGated removes what upstream has behind gates that are off.
 func dropGated(obj *slice) {
-	obj.Spec.PartitionTypeAttribute, obj.Spec.SkipNodeOperations = nil, nil
+	obj.Spec.PartitionTypeAttribute = nil
+	for _, set := range obj.Spec.SharedCounters {
+		for name, c := range set.Counters {
+			c.ConsumptionPolicy = nil
+			set.Counters[name] = c
+		}
+	}
 	for i := range obj.Spec.Devices {
 		d := &obj.Spec.Devices[i]
 		d.NodeAllocatableResources = nil
 		for j := range d.ConsumesCounters {
-			d.ConsumesCounters[j].CompatibilityGroups = nil
-		}
-		for name, a := range d.Attributes {
-			a.BoolValues, a.IntValues, a.StringValues, a.VersionValues = nil, nil, nil, nil
-			d.Attributes[name] = a
+			consumed := &d.ConsumesCounters[j]
+			consumed.CompatibilityGroups = nil
+			for name, c := range consumed.Counters {
+				c.ValueFrom = nil
+				consumed.Counters[name] = c
+			}
 		}
 	}
+}
+
+// validateSkipped: a driver that need not prepare a device cannot be asked to unprepare it.
+func validateSkipped(ops []resourcev1.SkipNodeOperation, path *field.Path) field.ErrorList {
+	if slices.Contains(ops, resourcev1.SkipNodeOperationNodePrepareResources) &&
+		!slices.Contains(ops, resourcev1.SkipNodeOperationNodeUnprepareResources) && !slices.Contains(ops, resourcev1.SkipNodeOperationAll) {
+		return field.ErrorList{field.Invalid(path, ops, "NodePrepareResources cannot be skipped unless NodeUnprepareResources is also skipped")}
+	}
+	return nil
 }

@@ -30,8 +30,8 @@ func csiDrivers() kinds.Behavior {
 			ValidateUpdate: func(_ *kinds.Context, obj, old *storagev1.CSIDriver) field.ErrorList {
 				path := field.NewPath("spec")
 				all := validateCSIDriver(&obj.Spec)
-				all = append(all, common.Immutable(obj.Spec.AttachRequired, old.Spec.AttachRequired, path.Child("attachedRequired"))...)
-				return append(all, common.Immutable(obj.Spec.VolumeLifecycleModes, old.Spec.VolumeLifecycleModes, path.Child("volumeLifecycleModes"))...)
+				all = append(all, common.Immutable(obj.Spec.AttachRequired, old.Spec.AttachRequired, path.Child("attachRequired"))...)
+				return append(all, common.FrozenLate(obj.Spec.VolumeLifecycleModes, old.Spec.VolumeLifecycleModes, path.Child("volumeLifecycleModes"))...)
 			},
 			Warnings:                  csiDriverWarnings,
 			ForbidUnconditionalUpdate: true,

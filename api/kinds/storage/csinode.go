@@ -23,6 +23,7 @@ const (
 func csiNodes() kinds.Behavior {
 	main := kinds.Strategy[*storagev1.CSINode]{
 		ResetFields:      []string{"status"},
+		Drop:             func(obj *storagev1.CSINode) { obj.Spec.DriverRegistrations = nil },
 		PrepareForCreate: func(_ *kinds.Context, obj *storagev1.CSINode) { obj.Status = storagev1.CSINodeStatus{} },
 		PrepareForUpdate: func(_ *kinds.Context, obj, old *storagev1.CSINode) { obj.Status = old.Status },
 		Validate:         func(_ *kinds.Context, obj *storagev1.CSINode) field.ErrorList { return validateCSINode(obj) },

@@ -8,7 +8,6 @@ import (
 	migrationv1 "k8s.io/api/storagemigration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -72,7 +71,7 @@ func validateStatus(_ *kinds.Context, obj, old *object) field.ErrorList {
 			all = append(all, field.Invalid(version, v, err.Error()))
 		}
 	}
-	all = append(all, metavalidation.ValidateConditions(obj.Status.Conditions, conditions)...)
+	all = append(all, common.Conditions(obj.Status.Conditions, conditions)...)
 	if old.Status.ResourceVersion != "" && old.Status.ResourceVersion != obj.Status.ResourceVersion {
 		all = append(all, field.Invalid(version, obj.Status.ResourceVersion, "field is immutable"))
 	}

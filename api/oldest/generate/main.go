@@ -14,7 +14,7 @@ import (
 )
 
 // patches are the upstream releases to read, one for each consecutive minor version. The last is the one served.
-var patches = []string{"30.14", "31.14", "32.13", "33.13", "34.4", "35.12", "36.8", "37.2"}
+var patches = []string{"30.14", "31.14", "32.13", "33.13", "34.4", "35.12", "36.8", "37.2", "38.0"}
 
 // A release is what one minor version has.
 type release struct {
@@ -133,6 +133,9 @@ func readRelease(patch string) (*release, error) {
 		return nil, err
 	}
 	for module, pattern := range typePackages {
+		if module == "k8s.io/apiextensions-api" && patch < "38" { // its types were part of the server's module
+			module += "server"
+		}
 		dir, err := download(module + "@v0." + patch)
 		if err != nil {
 			return nil, err

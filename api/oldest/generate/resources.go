@@ -11,7 +11,8 @@ import (
 // resourceGates names the gates of resources in stable API versions, which are otherwise on by default. Upstream
 // has no marker for them; see the conditions in pkg/registry/*/rest.
 var resourceGates = map[string][]string{
-	"v1/pods/resize": {"InPlacePodVerticalScaling"},
+	"v1/pods/dynamic": {"DynamicContainers"},
+	"v1/pods/resize":  {"InPlacePodVerticalScaling"},
 }
 
 var resourcePath = regexp.MustCompile(

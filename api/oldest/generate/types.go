@@ -14,10 +14,10 @@ import (
 
 // typePackages are the stable API packages of each module.
 var typePackages = map[string]string{
-	"k8s.io/api":                     "*/v[0-9]",
-	"k8s.io/apimachinery":            "pkg/apis/meta/v1",
-	"k8s.io/apiextensions-apiserver": "pkg/apis/apiextensions/v1",
-	"k8s.io/kube-aggregator":         "pkg/apis/apiregistration/v1",
+	"k8s.io/api":               "*/v[0-9]",
+	"k8s.io/apimachinery":      "pkg/apis/meta/v1",
+	"k8s.io/apiextensions-api": "pkg/apis/apiextensions/v1",
+	"k8s.io/kube-aggregator":   "pkg/apis/apiregistration/v1",
 }
 
 // fieldGates corrects the fields whose comments omit their gate, or mention one that only some values need.
@@ -36,6 +36,9 @@ var fieldGates = map[string][]string{
 	"core/v1.PodResourceClaimStatus.resourceClaimName":       nil,
 	"core/v1.PodSecurityContext.seLinuxChangePolicy":         {"SELinuxChangePolicy"},
 	"core/v1.PodSecurityContext.supplementalGroups":          nil,
+	"core/v1.PodCertificateProjection.keyType":               nil,
+	"core/v1.SeccompProfile.type":                            nil,
+	"resource/v1.CapacityRequirements.requests":              nil,
 	"core/v1.Toleration.operator":                            nil,
 	"resource/v1.CELDeviceSelector.expression":               nil,
 	"resource/v1.DeviceConstraint.distinctAttribute":         {"DRAConsumableCapacity"},

@@ -109,13 +109,15 @@ func (p *pkg) field(line *structLine, f *ast.Field, known map[string]string, all
 	return nil
 }
 
+func marksEnum(doc []string) bool { return tagsOf(doc).has("enum") || tagsOf(doc).has("k8s:enum") }
+
 // isEnum tells whether a field's type, or what it points to, is marked as an enum.
 func (p *pkg) isEnum(e ast.Expr, all map[string]*pkg) bool {
 	switch e := e.(type) {
 	case *ast.StarExpr:
 		return p.isEnum(e.X, all)
 	case *ast.Ident:
-		return p != nil && tagsOf(p.types[e.Name].doc).has("enum")
+		return p != nil && marksEnum(p.types[e.Name].doc)
 	case *ast.SelectorExpr:
 		x, ok := e.X.(*ast.Ident)
 		return ok && all[p.imports[x.Name]].isEnum(e.Sel, all)
@@ -162,7 +164,7 @@ var blanks = regexp.MustCompile(`\s+`)
 func (p *pkg) enums(all map[string]*pkg) []enumLine {
 	var out []enumLine
 	for name, t := range p.types {
-		if !tagsOf(t.doc).has("enum") {
+		if !marksEnum(t.doc) {
 			continue
 		}
 		texts := map[string]string{}

@@ -25,7 +25,7 @@ import (
 var roots = []string{
 	"k8s.io/api/...", "k8s.io/apimachinery/pkg/apis/meta/v1", "k8s.io/apimachinery/pkg/api/resource",
 	"k8s.io/apimachinery/pkg/util/intstr", "k8s.io/apimachinery/pkg/runtime", "k8s.io/apimachinery/pkg/version",
-	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1", "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1",
+	"k8s.io/apiextensions-api/pkg/apis/apiextensions/v1", "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1",
 }
 
 // versions of k8s.io/api that the kinds use. Others would only make the file longer.

@@ -24,7 +24,7 @@ import (
 
 const (
 	upstreamImages = "registry.k8s.io"
-	coreDNSVersion = "v1.14.6" // CoreDNSVersion in the constants of kubeadm 1.37.2
+	coreDNSVersion = "v1.15.0" // CoreDNSVersion in the constants of kubeadm 1.38.0
 )
 
 var (
@@ -39,7 +39,7 @@ var (
 // Config describes the cluster to workers.
 type Config struct {
 	Endpoint        string // HOST:PORT of the API server; if empty, workers cannot join and nothing is created
-	Version         string // of Kubernetes, such as v1.37.2
+	Version         string // of Kubernetes, such as v1.38.0
 	PodRange        string
 	ImageRepository string // empty for upstream's
 }

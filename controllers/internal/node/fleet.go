@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/component-helpers/nodedeclaredfeatures/features/inplacepodresize"
 
 	"kuberow/api/simulate"
 	"kuberow/controllers/internal/reconcile"
@@ -208,6 +209,7 @@ func (f Fleet) report(n *corev1.Node, now metav1.Time) {
 		return
 	}
 	s.Addresses, s.NodeInfo, s.DaemonEndpoints = want.Addresses, want.NodeInfo, want.DaemonEndpoints
+	s.DeclaredFeatures = want.DeclaredFeatures
 	if s.Capacity == nil {
 		s.Capacity = corev1.ResourceList{}
 	}
@@ -304,7 +306,8 @@ func (f Fleet) node(name string, now metav1.Time) *corev1.Node {
 		Status: corev1.NodeStatus{
 			Capacity: capacity.DeepCopy(), Allocatable: capacity.DeepCopy(), Addresses: addresses,
 			Conditions: f.conditions(now), NodeInfo: f.Info,
-			DaemonEndpoints: daemons,
+			DaemonEndpoints:  daemons,
+			DeclaredFeatures: []string{inplacepodresize.IPPRPodLevelResourcesFeatureGate},
 		},
 	}
 }

@@ -33,7 +33,7 @@ func TestDeploymentRollsOutAndBack(t *testing.T) {
 			}
 		}
 	}
-	check("1", map[string]int32{"web-bfbd49cc7": 3})
+	check("1", map[string]int32{"web-b78495847": 3})
 	image := func(name string) {
 		e.Mutate(reconcile.Deployments, "default", "web", "", func(obj runtime.Object) {
 			obj.(*appsv1.Deployment).Spec.Template.Spec.Containers[0].Image = name
@@ -41,10 +41,10 @@ func TestDeploymentRollsOutAndBack(t *testing.T) {
 		fixture.Run(t, r)
 	}
 	image("nginx:2")
-	check("2", map[string]int32{"web-bfbd49cc7": 0, "web-664bbf55cb": 3})
+	check("2", map[string]int32{"web-b78495847": 0, "web-f47bd947d": 3})
 	image("nginx:1")
-	check("3", map[string]int32{"web-bfbd49cc7": 3, "web-664bbf55cb": 0})
-	rs := controllertest.Get[*appsv1.ReplicaSet](e, reconcile.ReplicaSets, "default", "web-bfbd49cc7")
+	check("3", map[string]int32{"web-b78495847": 3, "web-f47bd947d": 0})
+	rs := controllertest.Get[*appsv1.ReplicaSet](e, reconcile.ReplicaSets, "default", "web-b78495847")
 	if got := rs.Annotations["deployment.kubernetes.io/revision-history"]; got != "1" {
 		t.Errorf("revision history: got %q, want 1", got)
 	}

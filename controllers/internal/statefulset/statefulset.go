@@ -95,11 +95,16 @@ func syncStatefulSet(step *reconcile.Step, set *appsv1.StatefulSet) {
 	s.sort(pods)
 	s.count(pods)
 	s.truth = s.statusWrites()
-	if s.set.DeletionTimestamp == nil && s.replicas() && s.shrink() && s.set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateStatefulSetStrategyType {
+	strategy := s.set.Spec.UpdateStrategy.Type
+	recreates := strategy == appsv1.RecreateStatefulSetStrategyType
+	if s.set.DeletionTimestamp == nil && (!recreates || s.clear()) && s.scale() && strategy == appsv1.RollingUpdateStatefulSetStrategyType {
 		s.roll()
 	}
 	if n := *s.set.Spec.Replicas; s.status.UpdatedReplicas == n && s.status.ReadyReplicas == n && s.status.Replicas == n {
 		s.status.CurrentReplicas, s.status.CurrentRevision = n, s.status.UpdateRevision // the rollout is over
+		if recreates {
+			s.finishRecreate()
+		}
 	}
 	s.Add(s.statusWrites()...)
 }
@@ -165,6 +170,15 @@ func (s *setStep) count(pods []*corev1.Pod) {
 			s.status.UpdatedReplicas++
 		}
 	}
+}
+
+// scale creates missing pods and deletes surplus ones, and says whether the step goes on. A Parallel set deletes
+// first, so that a quota which refuses a new pod cannot keep it from shrinking.
+func (s *setStep) scale() bool {
+	if s.parallel() {
+		return s.shrink() && s.replicas()
+	}
+	return s.replicas() && s.shrink()
 }
 
 // replicas sees to the pods that there should be, and says whether the step goes on.
@@ -300,20 +314,23 @@ func (s *setStep) roll() {
 		if u.Partition != nil {
 			partition = int(*u.Partition)
 		}
-		n, err := intstr.GetScaledValueFromIntOrPercent(intstr.ValueOrDefault(u.MaxUnavailable, intstr.FromInt32(1)), int(*s.set.Spec.Replicas), false)
+		n, err := intstr.GetScaledValueFromIntOrPercent(intstr.ValueOrDefault(u.MaxUnavailable, intstr.FromInt32(1)), max(0, int(*s.set.Spec.Replicas)-partition), false)
 		if err != nil {
 			s.Record(corev1.EventTypeWarning, "FailedUpdate", err.Error())
 			return
 		}
 		most = max(1, n)
 	}
-	most -= int(*s.set.Spec.Replicas) - len(s.have)
+	most -= max(0, int(*s.set.Spec.Replicas)-partition) // each place counts as unavailable until its pod is found serving
 	var outdated []*corev1.Pod
 	for _, p := range slices.Backward(s.have) {
-		if s.away(p) {
-			most--
+		if s.place(p) < partition {
+			break
 		}
-		if s.place(p) >= partition && p.DeletionTimestamp == nil && p.Labels[appsv1.StatefulSetRevisionLabel] != s.update.Name {
+		if !s.away(p) {
+			most++
+		}
+		if p.DeletionTimestamp == nil && p.Labels[appsv1.StatefulSetRevisionLabel] != s.update.Name {
 			outdated = append(outdated, p)
 		}
 	}

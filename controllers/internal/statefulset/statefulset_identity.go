@@ -19,7 +19,7 @@ func ordinal(s *appsv1.StatefulSet, pod string) int {
 		return -1
 	}
 	n, err := strconv.ParseInt(pod[i+1:], 10, 32)
-	if err != nil {
+	if err != nil || pod[i+1:] != strconv.FormatInt(n, 10) { // web-01 is not web-1
 		return -1
 	}
 	return int(n)

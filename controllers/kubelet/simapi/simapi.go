@@ -23,6 +23,7 @@ type Action struct {
 	Host    string // empty for the pod itself
 	Port    int32
 	GRPC    bool
+	HTTP2   bool // Request is sent as cleartext HTTP/2
 }
 
 // Result is the outcome of an Action.

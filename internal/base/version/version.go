@@ -9,8 +9,9 @@ import (
 
 // The version of Kubernetes that kuberow serves. A test compares it with go.mod.
 const (
-	KubernetesMinor = "37"
-	Kubernetes      = "v1." + KubernetesMinor + ".2"
+	KubernetesMinor = "38"
+	Release         = "1." + KubernetesMinor
+	Kubernetes      = "v" + Release + ".0"
 )
 
 // Next is the version of the next release. Raise it after tagging one.

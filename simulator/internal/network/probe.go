@@ -77,6 +77,12 @@ func (h *Host) ProbeGRPC(port uint16) error {
 	return fmt.Errorf("failed to connect service %q: %w", to, err)
 }
 
+// LacksHTTP2 reports whether a port is known to have a server that speaks only HTTP/1, as every modelled one does.
+func (h *Host) LacksHTTP2(port uint16) bool {
+	l := findListener(netip.AddrPortFrom(h.Addr, port), h)
+	return l != nil && !l.Fallback && !l.Described && l.Unknown == ""
+}
+
 // ProbeHTTP sends a GET request from the node to the pod, and follows redirects to the same host. Unless the server
 // is slow, done is called before the kernel's time advances. It must not block. Its error is a
 // *kernel.NotSimulatedError if the real response is unknown.

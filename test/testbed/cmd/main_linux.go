@@ -19,8 +19,8 @@ func main() {
 	var config testbed.Config
 	flag.StringVar(&config.Dir, "dir", "bin/testbed", "directory for the logs, the data and the kubeconfig")
 	flag.StringVar(&config.Kuberow, "kuberow", "bin/kuberow", "the binary to test")
-	flag.StringVar(&config.Kubectl, "kubectl", "bin/kubectl-1.37", "the kubectl for the machines")
-	flag.StringVar(&config.Tools, "node-tools", "bin/node-tools/bin", "directory of upstream's programs")
+	flag.StringVar(&config.Kubectl, "kubectl", "bin/kubectl-1.38", "the kubectl for the machines")
+	flag.StringVar(&config.Tools, "node-tools", "bin", "directory of upstream's programs")
 	flag.StringVar(&config.Examples, "examples", "examples", "the repository's examples")
 	source := flag.String("source", "", "directory of the k8s.io/kubernetes module")
 	programs := flag.String("programs", "bin/e2e", "directory of the executables for the images")

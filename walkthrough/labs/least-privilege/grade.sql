@@ -164,7 +164,7 @@ result(criterion, points, fault, hint) AS (
     'What does kubectl warn about once the namespace has the warn label? What do the events report?' FROM violation
   UNION ALL SELECT 'the namespace enforces the standard', 1, CASE
       WHEN json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' IS NOT 'restricted' THEN 'it does not'
-      WHEN json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce-version"' NOT IN ('latest', 'v1.37')
+      WHEN json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce-version"' NOT IN ('latest', 'v1.37', 'v1.38')
         THEN 'it pins another version' ELSE fault END,
     iif(fault IS NULL, 'Which mode rejects pods?', 'This counts once the pods meet the standard.')
   FROM violation LEFT JOIN lab_objects ON ref = 'Namespace studio'

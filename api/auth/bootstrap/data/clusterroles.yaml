@@ -460,8 +460,8 @@ edit:
   rules:
   - {verbs: [list, watch], groups: [""], resources: [endpoints, services]}
   - {verbs: [get, list, watch], groups: [""], resources: [nodes]}
-  - {verbs: [create, patch, update], groups: ["", events.k8s.io], resources: [events]}
   - {verbs: [list, watch], groups: [networking.k8s.io], resources: [servicecidrs]}
+  - {verbs: [create, patch, update], groups: ["", events.k8s.io], resources: [events]}
   - {verbs: [list, watch], groups: [discovery.k8s.io], resources: [endpointslices]}
 "system:persistent-volume-provisioner":
   rules:

@@ -60,6 +60,7 @@
     startup probe: {startupProbe: {}}
     hook defaults: {lifecycle: {postStart: {httpGet: {port: 80}}}}
     hook beyond the grace period: {lifecycle: {preStop: {sleep: {seconds: 31}}}}
+    host cgroup namespace: {hostCgroupNamespace: true}
     stop signal: {lifecycle: {stopSignal: SIGUSR1}}
     user: {securityContext: {runAsUser: -1, runAsGroup: -1}}
     privileged without escalation: {securityContext: {privileged: true, allowPrivilegeEscalation: false}}

@@ -189,6 +189,9 @@ func setListMeta(list runtime.Object, m metav1.ListMeta) {
 		l.SetContinue(m.Continue)
 		l.SetRemainingItemCount(m.RemainingItemCount)
 	}
+	if l, ok := list.(metav1.ShardedListInterface); ok && m.ShardInfo != nil {
+		l.SetShardInfo(m.ShardInfo)
+	}
 }
 
 // ListAsObject is the 406 of a list asked for as one object's metadata.

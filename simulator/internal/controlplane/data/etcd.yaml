@@ -26,7 +26,7 @@ spec:
     - --peer-key-file=/etc/kubernetes/pki/etcd/peer.key
     - --peer-trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt
     - --trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt
-    image: registry.k8s.io/etcd:3.7.0-0
+    image: registry.k8s.io/etcd:3.7.3-0
     imagePullPolicy: IfNotPresent
     livenessProbe:
       failureThreshold: 8
