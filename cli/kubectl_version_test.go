@@ -13,16 +13,16 @@ import (
 // Like the binary of go install, a test binary has no version from linker flags.
 func TestKubectlVersionWithoutLinkerFlags(t *testing.T) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.HasPrefix(r.UserAgent(), "kubectl/v1.37.2 ") {
+		if !strings.HasPrefix(r.UserAgent(), "kubectl/v1.38.0 ") {
 			t.Errorf("User-Agent is %q", r.UserAgent())
 		}
-		fmt.Fprint(w, `{"gitVersion": "v1.37.0"}`)
+		fmt.Fprint(w, `{"gitVersion": "v1.38.0"}`)
 	}))
 	defer api.Close()
 	for format, want := range map[string][2]string{
-		"":     {"Client Version: v1.37.2\n", "Server Version: v1.37.0\n"},
-		"json": {`"gitVersion": "v1.37.2"`, `"gitVersion": "v1.37.0"`},
-		"yaml": {"gitVersion: v1.37.2\n", `minor: "37"`},
+		"":     {"Client Version: v1.38.0\n", "Server Version: v1.38.0\n"},
+		"json": {`"gitVersion": "v1.38.0"`, `"gitVersion": "v1.38.0"`},
+		"yaml": {"gitVersion: v1.38.0\n", `minor: "38"`},
 	} {
 		c := exec.CommandContext(t.Context(), os.Args[0], "version", "--output="+format,
 			"--kubeconfig="+os.DevNull, "--server="+api.URL, "--cache-dir="+t.TempDir())

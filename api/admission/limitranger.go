@@ -156,9 +156,23 @@ func limited(pod *corev1.Pod, t corev1.LimitType) (all []corev1.ResourceRequirem
 		}
 	case t == corev1.LimitTypePod:
 		o := podspec.ResourceOptions{ExcludeOverhead: true}
-		all = append(all, corev1.ResourceRequirements{Requests: podspec.Requests(pod, o), Limits: podspec.Limits(pod, o)})
+		all = append(all, corev1.ResourceRequirements{Requests: podspec.Requests(pod, o), Limits: podspec.Requests(limitsAsRequests(pod), o)})
 	}
 	return all
+}
+
+// limitsAsRequests lets limits be added up as requests are. podspec.Limits omits one that any container lacks.
+func limitsAsRequests(pod *corev1.Pod) *corev1.Pod {
+	out := &corev1.Pod{Spec: *pod.Spec.DeepCopy()}
+	for _, list := range [][]corev1.Container{out.Spec.Containers, out.Spec.InitContainers} {
+		for i := range list {
+			list[i].Resources.Requests = list[i].Resources.Limits
+		}
+	}
+	if r := out.Spec.Resources; r != nil {
+		r.Requests = r.Limits
+	}
+	return out
 }
 
 // onlyChanged leaves out the bounds of the resources that an update keeps, which may be older than the LimitRange.

@@ -66,7 +66,7 @@ func TestAnswers(t *testing.T) {
 		{"GET", "/apis/apiregistration.k8s.io", "text/plain", 406, "application/json", `{"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":"406: Not Acceptable`},
 		{"GET", "/api/v2", "", 404, "application/json", notFound},
 		{"GET", "/apis/apps/v2", "", 404, "application/json", notFound},
-		{"GET", "/apis/nope.example.com", "", 404, "application/json", `"message":"404 page not found"`},
+		{"GET", "/apis/nope.example.com", "", 404, "application/json", `{"kind":"Status"`},
 		{"POST", "/api", "", 405, "application/json", `{"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":"the server does not allow this method on the requested resource"`},
 	} {
 		w := do(h, c.method, c.path, c.accept)

@@ -12,7 +12,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"kuberow/api/kinds"
 	"kuberow/api/simulate"
 )
 
@@ -68,6 +70,16 @@ func (o *op) prepareCreate(obj runtime.Object) error {
 	return nil
 }
 
+// validateUpdate runs the strategy's rules, apart from the ratcheted ones if the stored object breaks one already.
+func (o *op) validateUpdate(obj, old runtime.Object) field.ErrorList {
+	ratcheted := func(err *field.Error) bool { return err.Origin == kinds.Ratcheted }
+	errs := o.strategy.ValidateUpdate(&o.Context, obj, old)
+	if slices.ContainsFunc(errs, ratcheted) && slices.ContainsFunc(o.strategy.ValidateUpdate(&o.Context, old, old), ratcheted) {
+		return slices.DeleteFunc(errs, ratcheted)
+	}
+	return errs
+}
+
 // prepareUpdate runs a changed object through its strategy. What a client may
 // never change about metadata is put back first.
 func (o *op) prepareUpdate(obj, old runtime.Object) error {
@@ -96,7 +108,7 @@ func (o *op) prepareUpdate(obj, old runtime.Object) error {
 	errs := append(o.anyMeta(m), validation.ValidateObjectMetaAccessorUpdate(m, before, metadata)...)
 	errs = append(errs, o.updatedMeta(m)...)
 	if s.ValidateUpdate != nil {
-		errs = append(errs, s.ValidateUpdate(&o.Context, obj, old)...)
+		errs = append(errs, o.validateUpdate(obj, old)...)
 	}
 	if err := o.invalid(m.GetName(), o.withDeclared(errs, m, before)); err != nil {
 		return err

@@ -50,7 +50,7 @@ func TestTranscodeIsTheGeneratedCode(t *testing.T) {
 		}
 	}
 	// Maps of lists, and what no list holds.
-	want := []string{"CertificateSigningRequest", "LocalSubjectAccessReview", "PodDisruptionBudget", "SelfSubjectReview", "SubjectAccessReview", "TokenRequest", "TokenReview"}
+	want := []string{"AuthorizationConditionsReview", "CertificateSigningRequest", "LocalSubjectAccessReview", "PodDisruptionBudget", "SelfSubjectReview", "SubjectAccessReview", "TokenRequest", "TokenReview"}
 	if got := slices.Sorted(maps.Keys(decoded)); !slices.Equal(got, want) {
 		t.Errorf("decoded as before are %v, want %v", got, want)
 	}

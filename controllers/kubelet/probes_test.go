@@ -194,7 +194,8 @@ func TestNetworkProbes(t *testing.T) {
 		{"http2", h2c.Listener.Addr().String(), "Readiness probe failed: HTTP probe failed with statuscode: 500",
 			corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Port: intstr.FromInt32(8080), Protocol: new(corev1.HTTPProtocolHTTP2)}},
 			func() { h2cFails.Store(true) }},
-		{"grpc over TLS", secure.Listener.Addr().String(), `Readiness probe failed: error: failed to connect service at "10.0.0.1:8080"`,
+		{"grpc over TLS", secure.Listener.Addr().String(), `Readiness probe failed: error: failed to connect service at "10.0.0.1:8080": ` +
+			`connection error: desc = "transport: Error while dialing: dial tcp 10.0.0.1:8080: connection refused"`,
 			corev1.ProbeHandler{GRPC: &corev1.GRPCAction{Port: 8080, Mode: new(corev1.GRPCProbeModeTLS)}}, nil},
 		{"grpc", listener.Addr().String(), `Readiness probe failed: service unhealthy (responded with "NOT_SERVING")`,
 			corev1.ProbeHandler{GRPC: &corev1.GRPCAction{Port: 8080}},

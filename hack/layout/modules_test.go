@@ -17,7 +17,7 @@ func TestNestedModulesShareCompiledPackages(t *testing.T) {
 	for _, group := range [][]string{
 		{".", "test/conformance", "test/reference", "examples/gotest", "hack/programs/etcdctl", "hack/programs/kubectl/" + version.Release},
 		// Helm and controller-runtime have no release for the root's client-go, so these stay one version behind.
-		{"test/clients", "examples/operator", "test/conformance/gateway", "hack/programs/kubectl/1.37"},
+		{"hack/programs/kubectl/1.37", "test/clients", "examples/operator", "test/conformance/gateway"},
 	} {
 		first := requirements(t, group[0])
 		for _, dir := range group[1:] {

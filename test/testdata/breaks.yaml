@@ -18,3 +18,9 @@
   example: kuberow kubectl get gateway
   prints: edge   kuberow   10.96.
   row: With `--deterministic`, addresses and names that are generated afterward differ
+
+- page: docs/history.md
+  example: kuberow why replicaset/web-b94b6554
+  prints: not found in the retained history
+  instead: kuberow why replicaset/web-7c4cf67968
+  row: Select it by label

@@ -137,7 +137,7 @@ func TestStatefulSetKeepsItsServiceName(t *testing.T) {
 	s := old.DeepCopy()
 	s.Spec.ServiceName = "other"
 	faults := kindtest.Update(new(kindtest.Cluster).Context(), statefulSets().Strategy, s, old)
-	if d := cmp.Diff([]string{`spec.serviceName: Invalid value: "other": field is immutable`}, faults); d != "" {
+	if d := cmp.Diff([]string{`spec.serviceName: Invalid value: null: field is immutable`}, faults); d != "" {
 		t.Errorf("(-want +got)\n%s", d)
 	}
 }

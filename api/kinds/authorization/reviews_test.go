@@ -60,9 +60,9 @@ func TestBadReviews(t *testing.T) {
 	list := &authorizationv1.ResourceAttributes{Verb: "list", Namespace: "ns"}
 	for want, spec := range map[string]authorizationv1.SubjectAccessReviewSpec{
 		`.authorization.k8s.io "" is invalid: spec.user: Invalid value: "": at least one of user or group must be specified`: {ResourceAttributes: list},
-		`.authorization.k8s.io "" is invalid: spec: Invalid value: {"Path":"/","Verb":""}: exactly one of nonResourceAttributes or resourceAttributes must be specified`: {
+		`.authorization.k8s.io "" is invalid: spec: Invalid value: "{resourceAttributes, nonResourceAttributes}": ` + "must specify exactly one of: `resourceAttributes`, `nonResourceAttributes`": {
 			User: "a", ResourceAttributes: list, NonResourceAttributes: &authorizationv1.NonResourceAttributes{Path: "/"}},
-		`.authorization.k8s.io "" is invalid: spec: Invalid value: null: exactly one of nonResourceAttributes or resourceAttributes must be specified`: {User: "a"},
+		`.authorization.k8s.io "" is invalid: spec: Invalid value: "": ` + "must specify one of: `resourceAttributes`, `nonResourceAttributes`": {User: "a"},
 	} {
 		if _, _, err := ask(t, subjectAccessReview, &authorizationv1.SubjectAccessReview{Spec: spec}); err == nil || err.Error() != want {
 			t.Errorf("got  %v\nwant %s", err, want)

@@ -74,13 +74,18 @@ func spec(s *autoscalingv2.HorizontalPodAutoscalerSpec, target, object groupRule
 	if low != nil && s.MaxReplicas < *low {
 		all = append(all, field.Invalid(high, s.MaxReplicas, "must be greater than or equal to `minReplicas`"))
 	}
-	all = append(all, reference(s.ScaleTargetRef, target, path.Child("scaleTargetRef"))...)
+	for _, err := range reference(s.ScaleTargetRef, target, path.Child("scaleTargetRef")) {
+		if err.Type == field.ErrorTypeRequired {
+			kinds.Late(err)
+		}
+		all = append(all, err)
+	}
 	all = append(all, metrics(s, object, path.Child("metrics"))...)
 	if s.Behavior != nil {
 		all = append(all, rules(s.Behavior.ScaleUp, path.Child("behavior", "scaleUp"))...)
 		all = append(all, rules(s.Behavior.ScaleDown, path.Child("behavior", "scaleDown"))...)
 	}
-	return append(all, bounds(s, path)...)
+	return append(all, kinds.Late(bounds(s, path)...)...)
 }
 
 // bounds come last: upstream generates these rules from the types and runs them after the others.
@@ -100,11 +105,6 @@ func bounds(s *autoscalingv2.HorizontalPodAutoscalerSpec, path *field.Path) fiel
 func reference(r autoscalingv2.CrossVersionObjectReference, group groupRule, path *field.Path) field.ErrorList {
 	all := segment(r.Kind, "", path.Child("kind"))
 	all = append(all, segment(r.Name, "", path.Child("name"))...)
-	for _, err := range all {
-		if err.Type == field.ErrorTypeRequired {
-			kinds.Late(err)
-		}
-	}
 	if err := group.check(r.APIVersion); err != nil {
 		all = append(all, field.Invalid(path.Child("apiVersion"), r.APIVersion, err.Error()))
 	}

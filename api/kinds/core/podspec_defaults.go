@@ -114,10 +114,13 @@ func eachHTTPGet(s *corev1.PodSpec, visit func(*corev1.HTTPGetAction)) {
 			}
 		}
 	}
-	for _, list := range [][]corev1.Container{s.InitContainers, s.Containers} { // ephemeral ones may have neither
+	for _, list := range [][]corev1.Container{s.InitContainers, s.Containers} {
 		for i := range list {
 			inContainer(&list[i])
 		}
+	}
+	for i := range s.EphemeralContainers {
+		inContainer((*corev1.Container)(&s.EphemeralContainers[i].EphemeralContainerCommon))
 	}
 }
 

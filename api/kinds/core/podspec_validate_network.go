@@ -3,6 +3,9 @@ package core
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"kuberow/api/kinds"
+	"kuberow/api/kinds/common"
 )
 
 // checkNetwork refuses spec.podNetwork, whose feature is off. Like upstream, it also names the settings that would
@@ -19,7 +22,7 @@ func (c *podCheck) checkNetwork() {
 	if *c.spec.PodNetwork == corev1.PodNetworkIsolated {
 		eachContainer(c.spec, c.path, c.checkIsolated)
 	}
-	oneOf(&c.faults, path, *c.spec.PodNetwork, corev1.PodNetworkDefault, corev1.PodNetworkIsolated)
+	c.add(kinds.Late(common.Among(*c.spec.PodNetwork, path, corev1.PodNetworkDefault, corev1.PodNetworkIsolated)...))
 }
 
 func (c *podCheck) checkIsolated(ctr *corev1.Container, path *field.Path) {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/component-helpers/resource"
+	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
 	"kuberow/api/wire"
 )
@@ -297,20 +298,22 @@ func (c *podCheck) checkPodResources(path *field.Path) {
 		}
 	}
 	for i := range c.spec.Containers {
-		c.withinPodLimits(&c.spec.Containers[i], func(name string) *field.Path {
+		c.add(c.withinPodLimits(&c.spec.Containers[i], func(name string) *field.Path {
 			return path.Child("containers").Index(i).Key(name).Child("limits")
-		})
+		}))
 	}
 	for i := range c.spec.InitContainers {
-		c.withinPodLimits(&c.spec.InitContainers[i], c.path.Child("initContainers").Index(i).Child("resources", "limits").Key)
+		at := c.path.Child("initContainers").Index(i).Child("resources", "limits").Key
+		c.add(c.withinPodLimits(&c.spec.InitContainers[i], at).WithOrigin(kinds.Ratcheted))
 	}
 }
 
-func (c *podCheck) withinPodLimits(ctr *corev1.Container, at func(name string) *field.Path) {
+func (c *podCheck) withinPodLimits(ctr *corev1.Container, at func(name string) *field.Path) (all field.ErrorList) {
 	for _, name := range common.Keys(ctr.Resources.Limits) {
 		of, has := c.spec.Resources.Limits[name]
 		if limit := ctr.Resources.Limits[name]; has && limit.Cmp(of) > 0 {
-			c.invalid(at(string(name)), limit.String(), "must be less than or equal to pod limits of "+of.String())
+			all = append(all, field.Invalid(at(string(name)), limit.String(), "must be less than or equal to pod limits of "+of.String()))
 		}
 	}
+	return all
 }

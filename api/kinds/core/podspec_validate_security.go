@@ -122,9 +122,7 @@ func (c *podCheck) checkSeccomp(p *corev1.SeccompProfile, path *field.Path) {
 	} else {
 		oneOf(&c.faults, path.Child("type"), p.Type, corev1.SeccompProfileTypeLocalhost, corev1.SeccompProfileTypeRuntimeDefault, corev1.SeccompProfileTypeUnconfined)
 	}
-	if p.OCI != nil && p.Type != corev1.SeccompProfileTypeOCI {
-		c.add(kinds.Late(field.Invalid(path.Child("oci"), "", "may only be specified when `type` is \"OCI\"")))
-	}
+	c.add(kinds.Late(seccompOCI(p, path.Child("oci"))...))
 	path = path.Child("localhostProfile")
 	switch {
 	case p.Type != corev1.SeccompProfileTypeLocalhost:

@@ -26,8 +26,7 @@ const (
 // since older servers accepted more.
 func validateSlice(obj, old *discoveryv1.EndpointSlice) field.ErrorList {
 	kind, ports, endpoints := field.NewPath("addressType"), field.NewPath("ports"), field.NewPath("endpoints")
-	all := addressType(obj, kind)
-	all = append(all, validatePorts(obj.Ports, ports)...)
+	all := validatePorts(obj.Ports, ports)
 	if old != nil && common.Equal(old.Endpoints, obj.Endpoints) {
 		return common.Declared(all, declaredType(obj, old, kind))
 	}
@@ -50,7 +49,7 @@ func declaredType(obj, old *discoveryv1.EndpointSlice, path *field.Path) field.E
 	}
 	fixed := common.Frozen(obj.AddressType, old.AddressType, path)
 	if len(fixed) > 0 && obj.AddressType == "" {
-		return append(addressType(obj, path), fixed...)
+		return append(fixed, addressType(obj, path)...)
 	}
 	return fixed
 }

@@ -6,7 +6,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
 	"k8s.io/apimachinery/pkg/api/validate"
-	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/common"
@@ -49,11 +48,6 @@ func validateUpdate(obj, old *nodev1.RuntimeClass) field.ErrorList {
 
 func validateRuntimeClass(obj *nodev1.RuntimeClass) field.ErrorList {
 	var all field.ErrorList
-	if obj.Handler != "" {
-		for _, m := range apivalidation.NameIsDNSLabel(obj.Handler, false) {
-			all = append(all, field.Invalid(field.NewPath("handler"), obj.Handler, m).WithOrigin("format=k8s-short-name"))
-		}
-	}
 	if obj.Overhead != nil {
 		all = append(all, core.ValidateLimits(obj.Overhead.PodFixed, field.NewPath("overhead"))...)
 	}

@@ -128,7 +128,7 @@ func TestValidation(t *testing.T) {
 		{`[subjects[0].namespace: Required value, subjects[1].kind: Unsupported value: "Robot": supported values: "ServiceAccount", "User", "Group"]`,
 			validateBinding(rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "r"},
 				[]rbacv1.Subject{{Kind: "ServiceAccount", Name: "x"}, {Kind: "Robot", Name: "y"}}, false, "ClusterRole").ToAggregate().Error()},
-		{`roleRef: Invalid value: {"APIGroup":"g","Kind":"Role","Name":"b"}: field is immutable`,
+		{`roleRef: Invalid value: null: field is immutable`,
 			validateRoleRefUpdate(rbacv1.RoleRef{APIGroup: "g", Kind: "Role", Name: "b"}, rbacv1.RoleRef{APIGroup: "g", Kind: "Role", Name: "a"}).ToAggregate().Error()},
 	} {
 		if c.got != c.want {

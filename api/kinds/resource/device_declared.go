@@ -3,6 +3,8 @@
 package resource
 
 import (
+	"slices"
+
 	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/api/validate"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -16,10 +18,12 @@ func declaredSlice(spec, old *resourcev1.ResourceSliceSpec) field.ErrorList {
 	if !common.Equal(spec.Devices, old.Devices) {
 		all = declaredList(spec.Devices, len(spec.Devices), path.Child("devices"), nil, declaredDevice)
 	}
+	skipped := declared(resourcev1.Validate_ResourceSliceSpec, path, &resourcev1.ResourceSliceSpec{SkipNodeOperations: spec.SkipNodeOperations},
+		&resourcev1.ResourceSliceSpec{SkipNodeOperations: old.SkipNodeOperations})
 	if common.Equal(spec.SharedCounters, old.SharedCounters) {
-		return all
+		return append(all, skipped...)
 	}
-	return append(all, declaredList(spec.SharedCounters, resourcev1.ResourceSliceMaxCounterSets, path.Child("sharedCounters"),
+	return slices.Concat(all, declaredList(spec.SharedCounters, resourcev1.ResourceSliceMaxCounterSets, path.Child("sharedCounters"),
 		func(a, b *resourcev1.CounterSet) bool { return a.Name == b.Name },
 		func(c *resourcev1.CounterSet, at *field.Path) field.ErrorList {
 			all := declaredCounters("name", c.Name, c.Counters, at)
@@ -27,7 +31,7 @@ func declaredSlice(spec, old *resourcev1.ResourceSliceSpec) field.ErrorList {
 				all = append(all, declared(resourcev1.Validate_Counter, at.Child("counters").Key(name), new(c.Counters[name]), nil)...)
 			}
 			return all
-		})...)
+		}), skipped)
 }
 
 func declaredDevice(d *resourcev1.Device, path *field.Path) field.ErrorList {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	resourcev1 "k8s.io/api/resource/v1"
+	"k8s.io/apimachinery/pkg/api/validate"
 	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -37,7 +38,8 @@ func validateClaimStatus(r *kinds.Context, obj, old *resourcev1.ResourceClaim) f
 			all = append(all, core.ValidateNodeSelector(a.NodeSelector, at.Child("nodeSelector"))...)
 		}
 	}
-	return append(all, declared(resourcev1.Validate_ResourceClaimStatus, path, status, &old.Status)...)
+	late := declared(resourcev1.Validate_ResourceClaimStatus, path, status, &old.Status)
+	return append(validate.FilterCoveredHandwrittenErrors(r.Ctx, all, late, true), late...)
 }
 
 func validateConsumer(c *resourcev1.ResourceClaimConsumerReference, path *field.Path) field.ErrorList {

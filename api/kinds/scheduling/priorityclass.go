@@ -96,9 +96,6 @@ func notSystem(o *schedulingv1.PriorityClass) string {
 }
 
 func validateUpdate(_ *kinds.Context, o, old *schedulingv1.PriorityClass) field.ErrorList {
-	var all field.ErrorList
-	if o.Value != old.Value {
-		all = append(all, field.Forbidden(field.NewPath("value"), "may not be changed in an update."))
-	}
+	all := common.Immutable(o.Value, old.Value, field.NewPath("value"))
 	return append(all, common.Immutable(o.PreemptionPolicy, old.PreemptionPolicy, field.NewPath("preemptionPolicy"))...)
 }

@@ -26,7 +26,11 @@ func csiStorageCapacities() kinds.Behavior {
 
 func validateCapacity(obj *storagev1.CSIStorageCapacity, o metavalidation.LabelSelectorValidationOptions) field.ErrorList {
 	all := metavalidation.ValidateLabelSelector(obj.NodeTopology, o, field.NewPath("nodeTopology"))
-	all = append(all, common.Invalid(apivalidation.NameIsDNSSubdomain(obj.StorageClassName, false), obj.StorageClassName, field.NewPath("storageClassName"))...)
+	if class := field.NewPath("storageClassName"); obj.StorageClassName == "" {
+		all = append(all, field.Required(class, ""))
+	} else {
+		all = append(all, common.DNSSubdomain(obj.StorageClassName, class)...)
+	}
 	if q := obj.Capacity; q != nil && q.Sign() < 0 {
 		all = append(all, field.Invalid(field.NewPath("capacity"), q.String(), apivalidation.IsNegativeErrorMsg))
 	}

@@ -61,6 +61,8 @@ func validateStorageClass(obj *storagev1.StorageClass) field.ErrorList {
 
 func storageClassFixed(obj, old *storagev1.StorageClass) field.ErrorList {
 	all := common.Frozen(obj.Provisioner, old.Provisioner, field.NewPath("provisioner"))
+	_, missing := provisioner(obj.Provisioner, field.NewPath("provisioner"))
+	all = append(all, missing...)
 	all = append(all, common.Frozen(obj.Parameters, old.Parameters, field.NewPath("parameters"))...)
 	all = append(all, common.Frozen(obj.ReclaimPolicy, old.ReclaimPolicy, field.NewPath("reclaimPolicy"))...)
 	return append(all, common.Frozen(obj.VolumeBindingMode, old.VolumeBindingMode, field.NewPath("volumeBindingMode"))...)

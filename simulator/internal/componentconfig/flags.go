@@ -12,7 +12,8 @@ import (
 )
 
 // data has a file for each program, and one for the kind KubeletConfiguration. A line is a type, followed by names.
-// They come from the source of Kubernetes 1.37 and etcd 3.7, and from --help of Kubernetes 1.34, which courses use.
+// They come from the source of Kubernetes 1.37 and etcd 3.7, and from --help of Kubernetes 1.38 and of 1.34,
+// which courses use.
 //
 //go:embed data
 var data embed.FS

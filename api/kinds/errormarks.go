@@ -10,3 +10,7 @@ func Late(errs ...*field.Error) field.ErrorList {
 
 // IsLate reports whether Late has marked an error.
 func IsLate(err *field.Error) bool { return err.IsBeta() && err.CoveredByDeclarative }
+
+// Ratcheted is the Origin of errors from a rule that is newer than objects which may be stored. An update of an object
+// that already breaks such a rule is not held to it, or the object could not even lose its finalizers.
+const Ratcheted = "ratcheted"
