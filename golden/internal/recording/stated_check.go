@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 )
@@ -284,6 +285,7 @@ func fitsStated(was, now string) bool {
 	if m := statedSize().FindStringSubmatch(was); m != nil && m[1] == fmt.Sprint(len(now)) {
 		return true
 	}
+	was = varying.MaskHashesOf(was, now) // these formats kept the hashes of pod templates
 	if !statedMask().MatchString(was) {
 		return was == now || was == squeeze(now)
 	}

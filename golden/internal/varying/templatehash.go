@@ -4,7 +4,9 @@ package varying
 // every run, but changes whenever Kubernetes adds a field to pods, so it must never decide a verdict.
 
 import (
+	"slices"
 	"strings"
+	"unicode"
 
 	"kuberow/internal/base/lazyregexp"
 )
@@ -40,4 +42,16 @@ func MaskStoredHashes(stored, current string) string {
 		}
 		return masked
 	})
+}
+
+// MaskHashesOf is MaskStoredHashes for a current text that has no placeholders, but hashes of its own.
+func MaskHashesOf(stored, current string) string {
+	kept := strings.FieldsFunc(stored, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return MaskStoredHashes(stored, templateHash().ReplaceAllStringFunc(current, func(found string) string {
+		m := templateHash().FindStringSubmatch(found)
+		if isNumber := m[1] == "" && !strings.ContainsFunc(found, unicode.IsLetter); isNumber || slices.Contains(kept, m[2]) {
+			return found
+		}
+		return m[1] + TemplateHash
+	}))
 }

@@ -32,3 +32,17 @@ func TestStoredHashesAreMaskedOnlyWhereTheRunHasOne(t *testing.T) {
 		}
 	}
 }
+
+func TestHashesAreMaskedWhereTheRunHasAnother(t *testing.T) {
+	for _, c := range []struct{ stored, current, want string }{
+		{"web-665dd84bdb is up", "web-7c5ddbdf54 is up", "web-<hash> is up"},
+		{"665dd84bdb", "7c5ddbdf54", "<hash>"},
+		{"web-665dd84bdb", "web-665dd84bdb", "web-665dd84bdb"},
+		{"web-665dd84bdb", "app-7c5ddbdf54", "web-665dd84bdb"},
+		{"456789", "987654", "456789"},
+	} {
+		if got := MaskHashesOf(c.stored, c.current); got != c.want {
+			t.Errorf("%s beside %s: got %s", c.stored, c.current, got)
+		}
+	}
+}
