@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"kuberow/test/e2e"
@@ -24,12 +23,6 @@ func TestRecordingsReplay(t *testing.T) {
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			cmd := exec.Command(e2e.Kuberow(t), "replay", file)
-			if text := readPage(t, file); !strings.HasPrefix(text, "# kuberow recording") {
-				// Only upstream can record this file again. Converting a copy checks what it states.
-				copied := filepath.Join(t.TempDir(), filepath.Base(file))
-				e2e.Must(t, os.WriteFile(copied, []byte(text), 0o600))
-				cmd = exec.Command(e2e.Kuberow(t), "replay", "--update", copied)
-			}
 			cmd.Env = append(os.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)
