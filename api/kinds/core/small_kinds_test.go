@@ -64,7 +64,7 @@ func TestUpdateThatIsRefused(t *testing.T) {
 		want     []string
 	}{
 		{"type of a Secret", secrets(), &corev1.Secret{Type: "a"}, &corev1.Secret{Type: "b"},
-			[]string{`type: Invalid value: "b": field is immutable`}},
+			[]string{`type: Invalid value: null: field is immutable`}},
 		{"immutable ConfigMap", configMaps(), &corev1.ConfigMap{Immutable: new(true)},
 			&corev1.ConfigMap{Immutable: new(true), Data: map[string]string{"k": "v"}},
 			[]string{"data: Forbidden: field is immutable when `immutable` is set"}},

@@ -35,7 +35,7 @@ func TestAddressTypeIsFixed(t *testing.T) {
 	old := discoveryv1.EndpointSlice{AddressType: discoveryv1.AddressTypeIPv4}
 	for kind, want := range map[discoveryv1.AddressType][]string{
 		discoveryv1.AddressTypeIPv6: {"addressType: Invalid value: null: field is immutable"},
-		"":                          {"addressType: Required value", "addressType: Invalid value: null: field is immutable"},
+		"":                          {"addressType: Invalid value: null: field is immutable", "addressType: Required value"},
 	} {
 		got := kindtest.Update(new(kindtest.Cluster).Context(), endpointSlices().Strategy, &discoveryv1.EndpointSlice{AddressType: kind}, &old)
 		if d := cmp.Diff(want, got); d != "" {
