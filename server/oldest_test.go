@@ -1,6 +1,7 @@
 package server
 
 import (
+	"encoding/json"
 	"context"
 	"fmt"
 	"os"
@@ -279,4 +280,30 @@ func TestOldestVersionCoversTheServedOne(t *testing.T) {
 	t.Parallel()
 	_, err := oldest.Parse(minorVersion)
 	must(t, err)
+}
+
+// A copy of a pod has every default of the newest version.
+func TestOldestVersionAcceptsCopiedDefaults(t *testing.T) {
+	t.Parallel()
+	const pods = "/api/v1/namespaces/default/pods"
+	const field = "pods/default/strict spec.containers[c].readinessProbe.httpGet.protocol: "
+	for version, wantIfStrict := range map[string][]string{
+		"1.36": {field + "needs 1.38, or 1.37 with the feature gate H2CContainerProbe"},
+		"1.37": nil,
+	} {
+		v := startVersionChecked(t, version, "-*")
+		stored, err := v.send("POST", pods, runtime.ContentTypeJSON, `{"metadata": {"name": "original"}, "spec": {
+			"containers": [{"name": "c", "image": "i", "readinessProbe": {"httpGet": {"port": 80}},
+			"livenessProbe": {"grpc": {"port": 80}}}]}}`).DoRaw(t.Context())
+		v.want(err)
+		var pod corev1.Pod
+		must(t, json.Unmarshal(stored, &pod))
+		copyAs := func(name string) *rest.Request {
+			body, err := json.Marshal(corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: pod.Spec})
+			must(t, err)
+			return v.send("POST", pods, runtime.ContentTypeJSON, string(body))
+		}
+		v.want(copyAs("lenient").Do(t.Context()).Error())
+		v.want(copyAs("strict").Param("fieldValidation", "Strict").Do(t.Context()).Error(), wantIfStrict...)
+	}
 }

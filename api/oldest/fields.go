@@ -16,6 +16,7 @@ import (
 type walker struct {
 	*Checker
 	resource string
+	strict   bool // see request
 	uses     []use
 }
 
@@ -69,7 +70,7 @@ func (w *walker) walkStruct(t reflect.Type, object map[string]any, at string, fl
 		id := typeName(t) + "." + name
 		here := strings.TrimPrefix(at+"."+name, ".")
 		reached := floor
-		if f := w.facts.fields[id]; f.enabled > floor && !hasNoEffect(id, value) {
+		if f := w.facts.fields[id]; f.enabled > floor && !w.hasNoEffect(id, value) {
 			w.uses = append(w.uses, use{here, f.explain(w.oldest)})
 			reached = f.enabled
 		}

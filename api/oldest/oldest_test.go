@@ -62,8 +62,8 @@ func TestRulesNameRealFieldsAndGates(t *testing.T) {
 		}
 	}
 	for id := range neutralValues {
-		if f, ok := loadFacts().fields[id]; !ok || f.added > first {
-			t.Errorf("%s is not a gated field that all versions have", id)
+		if _, ok := loadFacts().fields[id]; !ok {
+			t.Errorf("%s is not a gated field", id)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/warning"
 
@@ -21,6 +22,7 @@ type request struct {
 	resource    string  // with its subresource
 	floor       Version // the oldest version that serves it; what that version has needs no further finding
 	contentType string
+	strict      bool // a server refuses the fields that it does not know
 	body        *bodyCopy
 }
 
@@ -62,6 +64,7 @@ func (c *Checker) begin(r *traffic.Request, req *http.Request) *http.Request {
 	sent := &request{
 		resource: r.Resource, floor: max(c.oldest, resource.enabled),
 		contentType: req.Header.Get("Content-Type"), body: &bodyCopy{ReadCloser: req.Body},
+		strict: req.URL.Query().Get("fieldValidation") == metav1.FieldValidationStrict,
 	}
 	req = req.WithContext(context.WithValue(ctx, requestKey{}, sent))
 	req.Body = sent.body
@@ -114,7 +117,7 @@ func (c *Checker) newUses(a *admission.Attributes, sent *request) ([]use, error)
 	if err != nil {
 		return nil, err
 	}
-	uses, err := c.usesIn(a, sent.floor, a.Object, bodyType, documents)
+	uses, err := c.usesIn(a, sent, a.Object, bodyType, documents)
 	if err != nil || len(uses) == 0 || a.Old == nil {
 		return uses, err
 	}
@@ -122,7 +125,7 @@ func (c *Checker) newUses(a *admission.Attributes, sent *request) ([]use, error)
 	if err != nil {
 		return nil, err
 	}
-	oldUses, err := c.usesIn(a, sent.floor, a.Old, reflect.TypeOf(a.Old), []map[string]any{old})
+	oldUses, err := c.usesIn(a, sent, a.Old, reflect.TypeOf(a.Old), []map[string]any{old})
 	known := map[use]bool{}
 	for _, u := range oldUses {
 		known[use{withoutItems(u.field), u.text}] = true
@@ -133,21 +136,21 @@ func (c *Checker) newUses(a *admission.Attributes, sent *request) ([]use, error)
 // usesIn finds fields in documents, which have the type t, and CEL features in obj. An expression can only be
 // compiled as part of the whole object, and never comes from the server.
 func (c *Checker) usesIn(
-	a *admission.Attributes, floor Version, obj runtime.Object, t reflect.Type, documents []map[string]any,
+	a *admission.Attributes, sent *request, obj runtime.Object, t reflect.Type, documents []map[string]any,
 ) ([]use, error) {
-	w := walker{Checker: c, resource: a.Resource.Name}
+	w := walker{Checker: c, resource: a.Resource.Name, strict: sent.strict}
 	for _, document := range documents {
 		if a.Subresource == "status" { // the server ignores the rest
 			document = map[string]any{"status": document["status"]}
 		} else {
 			delete(document, "status")
 		}
-		w.walk(t, document, "", floor)
+		w.walk(t, document, "", sent.floor)
 	}
 	if a.Subresource != "" {
 		return w.uses, nil
 	}
-	inCEL, err := celUses(obj, floor)
+	inCEL, err := celUses(obj, sent.floor)
 	return append(w.uses, inCEL...), err
 }
 

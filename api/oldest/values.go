@@ -99,11 +99,15 @@ func hasNewSearchDomain(s setting) bool {
 // defaults, and send them back when they copy an object.
 var neutralValues = map[string]string{
 	"apps/v1.RollingUpdateStatefulSetStrategy.maxUnavailable": "1",
+	"core/v1.GRPCAction.mode":                                 "Plaintext",
+	"core/v1.HTTPGetAction.protocol":                          "HTTP1",
 	"core/v1.PodSpec.hostUsers":                               "true",
 	"core/v1.SecurityContext.procMount":                       "Default",
 }
 
-func hasNoEffect(id string, value any) bool {
+// hasNoEffect reports whether the oldest version drops a neutral value, and so does what the client asked for.
+func (w *walker) hasNoEffect(id string, value any) bool {
 	neutral, ok := neutralValues[id]
-	return ok && fmt.Sprint(value) == neutral
+	isRefused := w.strict && w.facts.fields[id].added > w.oldest
+	return ok && fmt.Sprint(value) == neutral && !isRefused
 }
