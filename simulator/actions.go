@@ -71,15 +71,24 @@ func (a *action) start() {
 		a.finish(c.pod.host.ProbeGRPC(uint16(a.Port)), false)
 	case !ownHost:
 		a.assume("the host field of a probe or hook")
-	case a.HTTP2 && c.pod.host.LacksHTTP2(uint16(a.Port)):
-		a.finish(fmt.Errorf("Get %q: the server does not speak cleartext HTTP/2", a.Request.URL), true)
 	case a.Request != nil:
-		c.pod.host.ProbeHTTP(a.Request, a.Timeout, a.responded)
+		a.get()
 	case a.Port != 0:
 		a.finish(c.pod.host.ProbeTCP(uint16(a.Port)), true)
 	default:
 		a.exec()
 	}
+}
+
+func (a *action) get() {
+	host := a.container.pod.host
+	if a.HTTP2 {
+		if err := host.ProbeHTTP2(a.Request, uint16(a.Port)); err != nil {
+			a.finish(err, true)
+			return
+		}
+	}
+	host.ProbeHTTP(a.Request, a.Timeout, a.responded)
 }
 
 func (a *action) responded(status int, _ string, err error) {

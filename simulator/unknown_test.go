@@ -77,6 +77,8 @@ func TestProbesOfAServerWithAnUnknownSetting(t *testing.T) {
 	}
 	run := func(script string) simapi.Action { return simapi.Action{Command: []string{"sh", "-c", script}} }
 	grpc := func(port int32) simapi.Action { return simapi.Action{GRPC: true, Port: port} }
+	h2c := get("http", 80, "/")
+	h2c.HTTP2, h2c.Port = true, 80
 	web := nginxWith("location /admin { deny all; } location /own { return 200; } " +
 		"location /proxy { proxy_pass http://127.0.0.1/admin; } } server { listen 443 ssl;")
 	redis := corev1.Container{Image: "redis", Args: []string{"--databases", "2"}}
@@ -102,6 +104,9 @@ func TestProbesOfAServerWithAnUnknownSetting(t *testing.T) {
 		"gRPC to Redis":      {redis, grpc(6379), "fails"},
 		"gRPC, closed port":  {web, grpc(9000), "fails"},
 		"gRPC proxy":         {nginxWith("http2 on; location / { grpc_pass 127.0.0.1:9000; }"), grpc(80), "assumed"},
+		"HTTP/2":             {corev1.Container{Image: "nginx"}, h2c, "fails"},
+		"HTTP/2 is off":      {nginxWith("http2 off;"), h2c, "fails"},
+		"HTTP/2 is on":       {nginxWith("http2 on;"), h2c, "assumed"},
 		"gRPC, described":    {corev1.Container{Image: "ada/shop"}, grpc(8080), "assumed"},
 	} {
 		t.Run(name, func(t *testing.T) {

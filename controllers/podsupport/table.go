@@ -230,7 +230,7 @@ var table = []row{
 	{
 		fields{"ProbeHandler": "grpc", "GRPCAction": "port service mode"},
 		support{},
-		noted("It succeeds.", rule{}),
+		noted("It fails against a modelled server, and otherwise succeeds.", rule{when: "the server is not modelled"}),
 	},
 	{
 		fields{"HTTPGetAction": "host", "TCPSocketAction": "host"},

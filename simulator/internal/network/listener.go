@@ -34,6 +34,8 @@ type Listener struct {
 	Unknown string
 	// MayPassGRPC marks a proxy that may have a gRPC server behind it.
 	MayPassGRPC bool
+	// MaySpeakHTTP2 marks a server with a setting that turns on HTTP/2.
+	MaySpeakHTTP2 bool
 	// Accept takes over a connection. It must not block.
 	Accept func(*Conn)
 	// OnQuery, if set, is told about each DNS query to this port.

@@ -77,10 +77,16 @@ func (h *Host) ProbeGRPC(port uint16) error {
 	return fmt.Errorf("failed to connect service %q: %w", to, err)
 }
 
-// LacksHTTP2 reports whether a port is known to have a server that speaks only HTTP/1, as every modelled one does.
-func (h *Host) LacksHTTP2(port uint16) bool {
-	l := findListener(netip.AddrPortFrom(h.Addr, port), h)
-	return l != nil && !l.Fallback && !l.Described && l.Unknown == ""
+// ProbeHTTP2 returns the result of a cleartext HTTP/2 probe, if it differs from that of ProbeHTTP. No modelled server
+// speaks HTTP/2, so it is a *kernel.NotSimulatedError for one whose real program may. It never blocks.
+func (h *Host) ProbeHTTP2(request *http.Request, port uint16) error {
+	switch l := findListener(netip.AddrPortFrom(h.Addr, port), h); {
+	case l == nil || l.Fallback || l.Described || l.Unknown != "":
+		return nil
+	case l.MaySpeakHTTP2:
+		return &kernel.NotSimulatedError{What: "HTTP/2"}
+	}
+	return &url.Error{Op: "Get", URL: request.URL.String(), Err: errors.New("the server does not speak cleartext HTTP/2")}
 }
 
 // ProbeHTTP sends a GET request from the node to the pod, and follows redirects to the same host. Unless the server

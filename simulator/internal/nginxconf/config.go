@@ -30,6 +30,8 @@ type Config struct {
 	Unsupported *UnsupportedError
 	// MayPassGRPC means that nginx may pass gRPC calls to another server.
 	MayPassGRPC bool
+	// MaySpeakHTTP2 means that a server may answer in HTTP/2.
+	MaySpeakHTTP2 bool
 
 	inputs inputs
 	opaque []opaqueSocket

@@ -38,6 +38,9 @@ func (l *loader) skip(d *Directive, unsupported *UnsupportedError, b *Block, in 
 	if d.Name == "grpc_pass" || d.Name == "stream" {
 		l.config.MayPassGRPC = true
 	}
+	if d.Name == "http2" && !slices.Equal(d.Args, []string{"off"}) {
+		l.config.MaySpeakHTTP2 = true
+	}
 	switch {
 	case in == inUnsupported && d.Name == "listen" && l.top != "http" && len(d.Args) > 0: // as in stream or mail
 		addr, err := parseListen(d)

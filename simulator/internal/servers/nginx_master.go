@@ -185,6 +185,7 @@ func (m *nginxMaster) updateListeners() {
 	})
 	for _, l := range m.listeners {
 		l.MayPassGRPC = m.site.MayPassGRPC
+		l.MaySpeakHTTP2 = m.site.MaySpeakHTTP2
 		l.Unknown = ""
 		if unsupported := m.site.UnsupportedOn(l.Addr.Port()); unsupported != nil {
 			l.Unknown = unsupported.What
