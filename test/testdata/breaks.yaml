@@ -24,3 +24,8 @@
   prints: not found in the retained history
   instead: kuberow why replicaset/web-7c4cf67968
   row: Select it by label
+
+- page: docs/tutorial.md
+  example: kuberow trace pod/client web:80
+  prints: pod-template-hash=64c6b4db68
+  row: Select it by label

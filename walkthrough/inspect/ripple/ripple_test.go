@@ -90,7 +90,7 @@ One create by test, 17 rows.
 test wrote 1. Four components wrote 16 more in N ms.
 
     N ms  ●          test                   Deployment web
-    N ms  ╰─●        deployment-controller  ReplicaSet web-5bb7767f96
+    N ms  ╰─●        deployment-controller  ReplicaSet web-7448687554
     N ms    ╰─●      replicaset-controller  Pod ×2
     N ms      ╰─●    scheduler              scheduled ×2
     N ms        ╰─●  instant-kubelet        Running, ready ×2
