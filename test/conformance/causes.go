@@ -4,9 +4,10 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/version"
 )
 
 // cause is a limitation of the machine or the engine, and the tests that cannot pass because of it.
@@ -17,21 +18,23 @@ type cause struct {
 
 var privilegedTests = regexp.MustCompile(`Job should allow to use (a|the) pod failure policy`)
 
-// testbedCauses lists the test bed's limitations, which depend on the version of its kubelet.
-func testbedCauses(ctx context.Context, nodeTools string) ([]cause, error) {
-	out, err := exec.CommandContext(ctx, filepath.Join(nodeTools, "kubelet"), "--version").Output()
-	var minor int
-	if err == nil {
-		_, err = fmt.Sscanf(string(out), "Kubernetes v1.%d", &minor)
-	}
+var majorAndMinor = regexp.MustCompile(` v?(\d+\.\d+)\.`)
+
+// testbedCauses lists the test bed's limitations, which depend on this machine's containerd.
+func testbedCauses(ctx context.Context) ([]cause, error) {
+	out, err := exec.CommandContext(ctx, "containerd", "--version").Output()
 	if err != nil {
-		return nil, fmt.Errorf("read the kubelet's version: %w", err)
+		return nil, fmt.Errorf("read containerd's version: %w", err)
+	}
+	match := majorAndMinor.FindSubmatch(out)
+	if match == nil {
+		return nil, fmt.Errorf("containerd printed no version: %s", out)
 	}
 	causes := []cause{{privilegedTests, "the test needs a privileged container, which the test bed rejects"}}
-	for needed := minor + 1; needed <= suiteMinorVersion; needed++ {
+	if version.MustParseGeneric(string(match[1])).LessThan(version.MajorMinor(2, 1)) {
 		causes = append(causes, cause{
-			regexp.MustCompile(fmt.Sprintf(`\[MinimumKubeletVersion:1\.%d\]`, needed)),
-			fmt.Sprintf("the test needs kubelet 1.%d, and the workers have 1.%d", needed, minor),
+			regexp.MustCompile(`\] ImageVolume `),
+			fmt.Sprintf("the test needs containerd 2.1, and the workers have %s", match[1]),
 		})
 	}
 	return causes, nil

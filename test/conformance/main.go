@@ -113,7 +113,7 @@ func runSuite(ctx context.Context, o options, dir string, report *report) error 
 		report.causes = findCauses(ctx)
 	}
 	if o.kubelet() {
-		causes, err := testbedCauses(ctx, o.nodeTools)
+		causes, err := testbedCauses(ctx)
 		if err := errors.Join(err, useRegistry(dir, "registry.k8s.io")); err != nil { // which the test bed mirrors
 			return err
 		}

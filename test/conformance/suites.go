@@ -12,9 +12,6 @@ import (
 // conformanceTests is the size of upstream's suite. Checking it detects a package that internal/e2e does not import.
 const conformanceTests = 467
 
-// suiteMinorVersion is that of k8s.io/kubernetes in go.mod.
-const suiteMinorVersion = 38
-
 var (
 	//go:embed tests.txt
 	simulatedTests string
