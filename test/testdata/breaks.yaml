@@ -29,3 +29,8 @@
   example: kuberow trace pod/client web:80
   prints: pod-template-hash=64c6b4db68
   row: Select it by label
+
+- page: docs/administration.md
+  example: kuberow kubectl get node node-1
+  prints: v1.38.0
+  row: A script that expects the version
