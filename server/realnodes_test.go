@@ -136,7 +136,7 @@ func TestWorkersCanReadWhatKubeadmNeeds(t *testing.T) {
 	api = rawAPIOf(t, c)
 	api.await(clusterInfo, "https://api.test:443")
 	api.await(system+"/configmaps/kube-proxy", "https://api.test:443")
-	api.await("/apis/apps/v1/namespaces/kube-system/deployments/coredns", "registry.k8s.io/coredns/coredns:v1.14.6")
+	api.await("/apis/apps/v1/namespaces/kube-system/deployments/coredns", "registry.k8s.io/coredns/coredns:v1.15.0")
 	api.await(system+"/configmaps/kubelet-config", "edited")
 	api.await(proxy, "NotFound")
 

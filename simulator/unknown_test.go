@@ -78,7 +78,8 @@ func TestProbesOfAServerWithAnUnknownSetting(t *testing.T) {
 	run := func(script string) simapi.Action { return simapi.Action{Command: []string{"sh", "-c", script}} }
 	grpc := func(port int32) simapi.Action { return simapi.Action{GRPC: true, Port: port} }
 	h2c := get("http", 80, "/")
-	h2c.HTTP2, h2c.Port = true, 80
+	h2c.HTTP2 = true
+	h2c.Port = 80
 	web := nginxWith("location /admin { deny all; } location /own { return 200; } " +
 		"location /proxy { proxy_pass http://127.0.0.1/admin; } } server { listen 443 ssl;")
 	redis := corev1.Container{Image: "redis", Args: []string{"--databases", "2"}}
