@@ -20,12 +20,10 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"kuberow/controllers/internal/reconcile"
+	"kuberow/internal/model/nodeos"
 )
 
-const (
-	upstreamImages = "registry.k8s.io"
-	coreDNSVersion = "v1.15.0" // CoreDNSVersion in the constants of kubeadm 1.38.0
-)
+const upstreamImages = "registry.k8s.io"
 
 var (
 	//go:embed kubeadm.yaml
@@ -86,7 +84,7 @@ func (c Config) render(v reconcile.View, manifest string) (objects []runtime.Obj
 	}
 	manifest = strings.NewReplacer(
 		"$ENDPOINT", c.Endpoint, "$CA", base64.StdEncoding.EncodeToString(cluster.CertificateCA),
-		"$VERSION", c.Version, "$IMAGES", images, "$COREDNS", coreDNS+":"+coreDNSVersion,
+		"$VERSION", c.Version, "$IMAGES", images, "$COREDNS", coreDNS+":"+nodeos.DNSTag,
 		"$POD_RANGE", c.PodRange, "$SERVICE_RANGE", cluster.ServiceCIDRs[0],
 		"$DNS", cluster.ClusterDNS, "$DOMAIN", cluster.ClusterDomain,
 	).Replace(manifest)

@@ -12,7 +12,8 @@ const (
 	ControllerManager = "kube-controller-manager"
 	Scheduler         = "kube-scheduler"
 
-	DNSImage   = "registry.k8s.io/coredns/coredns:v1.14.6"
+	DNSTag     = "v1.15.0" // CoreDNSVersion in kubeadm's constants
+	DNSImage   = "registry.k8s.io/coredns/coredns:" + DNSTag
 	ProxyImage = "registry.k8s.io/kube-proxy:" + ImageTag
 )
 
