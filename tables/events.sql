@@ -5,29 +5,29 @@
 -- keys: /registry/events/NAMESPACE/NAME
 -- columns: name | heading | type | format | priority, then the description
 --   last_seen | Last Seen | string | - | 0
---     The time at which the most recent occurrence of this event was recorded.
+--     lastTimestamp is the time at which the most recent occurrence of this event was recorded.
 --   type | Type | string | - | 0
---     Type of this event (Normal, Warning), new types could be added in the future
+--     type is the type of this event (Normal, Warning), new types could be added in the future
 --   reason | Reason | string | - | 0
---     This should be a short, machine understandable string that gives the reason for the transition into the
+--     reason is a short, machine understandable string that gives the reason for the transition into the
 --     object's current status.
 --   object | Object | string | - | 0
---     The object that this event is about.
+--     involvedObject is the object that this event is about.
 --   subobject | Subobject | string | - | 1
---     If referring to a piece of an object instead of an entire object, this string should contain a valid
+--     fieldPath if referring to a piece of an object instead of an entire object, this string should contain a valid
 --     JSON/Go field access statement, such as desiredState.manifest.containers[2]. For example, if the object
 --     reference is to a container within a pod, this would take on a value like: "spec.containers{name}"
 --     (where "name" refers to the name of the container that triggered the event) or if no container name is
 --     specified "spec.containers[2]" (container with index 2 in this pod). This syntax is chosen only to have
 --     some well-defined way of referencing a part of an object.
 --   source | Source | string | - | 1
---     The component reporting this event. Should be a short machine understandable string.
+--     source is the component reporting this event. Should be a short machine understandable string.
 --   message | Message | string | - | 0
---     A human-readable description of the status of this operation.
+--     message is a human-readable description of the status of this operation.
 --   first_seen | First Seen | string | - | 1
---     The time at which the event was first recorded. (Time of server receipt is in TypeMeta.)
+--     firstTimestamp is the time at which the event was first recorded. (Time of server receipt is in TypeMeta.)
 --   count | Count | string | - | 1
---     The number of times this event has occurred.
+--     count is the number of times this event has occurred.
 --   name | Name | string | name | 1
 --     Name must be unique within a namespace. Is required when creating resources, although some resources may
 --     allow a client to request the generation of an appropriate name automatically. Name is primarily
