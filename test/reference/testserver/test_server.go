@@ -28,8 +28,8 @@ func freeURL(t testing.TB) url.URL {
 	return url.URL{Scheme: "http", Host: l.Addr().String()}
 }
 
-// NewTestConfig names a free address; what else tests set in it becomes flags of etcd's names.
-func NewTestConfig(t testing.TB) *embed.Config {
+// newTestConfig names a free address; what else tests set in it becomes flags of etcd's names.
+func newTestConfig(t testing.TB) *embed.Config {
 	cfg := embed.NewConfig()
 	client, peer := freeURL(t), freeURL(t)
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
@@ -40,10 +40,11 @@ func NewTestConfig(t testing.TB) *embed.Config {
 }
 
 // RunEtcd starts $ETCD_UNDER_TEST (a command with etcd's flags; its first words may be a subcommand) and connects to it.
-func RunEtcd(t testing.TB, cfg *embed.Config) *kubernetes.Client {
+func RunEtcd(t testing.TB, tweaks ...func(*embed.Config)) *kubernetes.Client {
 	t.Helper()
-	if cfg == nil {
-		cfg = NewTestConfig(t)
+	cfg := newTestConfig(t)
+	for _, tweak := range tweaks {
+		tweak(cfg)
 	}
 	at, peer := cfg.ListenClientUrls[0].String(), cfg.ListenPeerUrls[0].String()
 	args := []string{"-c", `exec $ETCD_UNDER_TEST "$@"`, "sh",
