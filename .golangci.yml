@@ -23,6 +23,9 @@ linters:
       # A receive that only waits, on a channel of errors.
       - source: ^\s*(case )?<-\w+:?$
         linters: [errcheck]
+      # The API still has its deprecated fields, so kuberow must read them.
+      - text: ^SA1019. \(k8s\.io/api/core/v1\.(Volume|PodSpec|ServiceSpec)\)\.
+        linters: [staticcheck]
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0

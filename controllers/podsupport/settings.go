@@ -67,7 +67,7 @@ func sharesPodLimit(p pod) bool {
 	})
 	concurrent := append(sidecars, p.Containers...)
 	for name, limit := range p.Resources.Limits {
-		left := limit.DeepCopy()
+		left := limit
 		for _, c := range concurrent {
 			own, limited := c.Resources.Limits[name]
 			if !limited {

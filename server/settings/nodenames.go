@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"kuberow/internal/model/nodeos"
@@ -21,7 +22,7 @@ func (s *Settings) ControlPlaneNode() string {
 func (f *Flags) validateNodeNames() error {
 	for i, name := range f.NodeNames {
 		// The name is also the value of the label kubernetes.io/hostname.
-		problems := append(validation.IsDNS1123Subdomain(name), validation.IsValidLabelValue(name)...)
+		problems := append(validation.IsDNS1123Subdomain(name), content.IsLabelValue(name)...)
 		switch {
 		case len(problems) > 0:
 			return WrongFlag("--node-names: %q is not a valid name: %s", name, problems[0])

@@ -11,7 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"kuberow/api/auth"
 	"kuberow/api/oldest"
@@ -55,7 +55,7 @@ func (f *Flags) validateNodes() error {
 		return WrongFlag("--max-pods=%d: must be 0 or more", f.NodePods)
 	}
 	for _, zone := range f.Zones {
-		if len(validation.IsValidLabelValue(zone)) > 0 {
+		if len(content.IsLabelValue(zone)) > 0 {
 			return WrongFlag("--zones=%s: %q is not a valid label value", strings.Join(f.Zones, ","), zone)
 		}
 	}
@@ -148,7 +148,7 @@ func (f *Flags) parseCapacities() ([]corev1.ResourceList, error) {
 			name, value, _ := strings.Cut(part, "=")
 			amount, err := wire.ParseQuantity(value)
 			_, standard := usual[corev1.ResourceName(name)]
-			extended := strings.Contains(name, "/") && len(validation.IsQualifiedName(name)) == 0
+			extended := strings.Contains(name, "/") && len(content.IsLabelKey(name)) == 0
 			validName := standard || extended
 			if err != nil || amount.Sign() < 0 || !validName {
 				return nil, WrongFlag(

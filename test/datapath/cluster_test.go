@@ -179,7 +179,7 @@ func peer(namespace, name, app string) *corev1.Pod {
 		Name: "peer", Image: peerImage,
 		Env: []corev1.EnvVar{{Name: "SSL_CERT_FILE", Value: "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"}},
 		ReadinessProbe: &corev1.Probe{PeriodSeconds: 1, FailureThreshold: 600, ProbeHandler: corev1.ProbeHandler{
-			HTTPGet: &corev1.HTTPGetAction{Port: intstr.FromInt(8080)},
+			HTTPGet: &corev1.HTTPGetAction{Port: intstr.FromInt32(8080)},
 		}},
 	}
 	for _, protocol := range protocols {
@@ -234,7 +234,7 @@ func (c *cluster) expose(namespace, name, key, value string) *corev1.Service {
 	}
 	for _, protocol := range protocols {
 		service.Spec.Ports = append(service.Spec.Ports, corev1.ServicePort{
-			Name: portName(protocol, 0), Protocol: protocol, Port: 8, TargetPort: intstr.FromInt(80),
+			Name: portName(protocol, 0), Protocol: protocol, Port: 8, TargetPort: intstr.FromInt32(80),
 		})
 	}
 	service, err := c.api.CoreV1().Services(namespace).Create(c.Context(), service, metav1.CreateOptions{})

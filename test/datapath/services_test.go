@@ -117,7 +117,7 @@ func (s shop) checkProbes() {
 	loopback := peer("default", "loopback", "client")
 	remote := peer("default", "remote", "client")
 	loopback.Spec.Containers[0].ReadinessProbe.ProbeHandler = corev1.ProbeHandler{
-		TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt(7000)},
+		TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(7000)},
 	}
 	remote.Spec.Containers[0].ReadinessProbe.HTTPGet.Host = s.a.Status.PodIP
 	s.create(loopback)

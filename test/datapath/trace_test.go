@@ -176,9 +176,9 @@ func (g generator) port() networkingv1.NetworkPolicyPort {
 	protocol := oneOf(g, protocols...)
 	port := oneOf(g, []networkingv1.NetworkPolicyPort{
 		{},
-		{Port: new(intstr.FromInt(oneOf(g, 8, 53, 80, 81, 90)))},
+		{Port: new(intstr.FromInt32(oneOf[int32](g, 8, 53, 80, 81, 90)))},
 		{Port: new(intstr.FromString(portName(protocol, g.IntN(len(ports)))))},
-		{Port: new(intstr.FromInt(oneOf(g, 53, 80, 81))), EndPort: new(oneOf[int32](g, 81, 89, 90))},
+		{Port: new(intstr.FromInt32(oneOf[int32](g, 53, 80, 81))), EndPort: new(oneOf[int32](g, 81, 89, 90))},
 	}...)
 	port.Protocol = &protocol
 	return port

@@ -190,7 +190,7 @@ func (h *history) peer() networkingv1.NetworkPolicyPeer {
 }
 
 func (h *history) port() networkingv1.NetworkPolicyPort {
-	number := intstr.FromInt(79 + h.IntN(3))
+	number := intstr.FromInt32(int32(79 + h.IntN(3)))
 	return oneOf(h, []networkingv1.NetworkPolicyPort{
 		{Port: &number},
 		{Port: &number, EndPort: new(number.IntVal + 1)},

@@ -12,8 +12,8 @@ import (
 	"golang.org/x/net/publicsuffix"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // IsPublicHost reports whether a name is meant to be on the internet. Many namespaces, such as shop and prod, are also
@@ -38,7 +38,7 @@ func (c *Client) moveVolume(ctx context.Context, volume Object) {
 			for i, value := range values {
 				name, _ := value.(string)
 				_, err := c.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
-				if !apierrors.IsNotFound(err) || len(validation.IsValidLabelValue(name)) > 0 {
+				if !apierrors.IsNotFound(err) || len(content.IsLabelValue(name)) > 0 {
 					continue
 				}
 				if !slices.Contains(c.foreignNodes, name) {
