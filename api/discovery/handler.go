@@ -199,7 +199,6 @@ func NotFound(w http.ResponseWriter, req *http.Request) {
 	wire.WriteStatus(w, req, failure(http.StatusNotFound, metav1.StatusReasonNotFound, "the server could not find the requested resource"))
 }
 
-// notFoundText answers a path that belongs to no group.
 func failure(code int32, reason metav1.StatusReason, message string) metav1.Status {
 	return metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message, Details: &metav1.StatusDetails{}}
 }

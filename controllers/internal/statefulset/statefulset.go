@@ -172,7 +172,7 @@ func (s *setStep) count(pods []*corev1.Pod) {
 	}
 }
 
-// scale creates missing pods and deletes surplus ones, and says whether the step goes on. A Parallel set deletes
+// scale creates missing pods and deletes surplus ones, and reports whether the sync continues. A Parallel set deletes
 // first, so that a quota which refuses a new pod cannot keep it from shrinking.
 func (s *setStep) scale() bool {
 	if s.parallel() {
