@@ -52,7 +52,7 @@ func (o *op) withDeclared(errs field.ErrorList, m, before metav1.Object) field.E
 	}
 	declared := metavalidation.Validate_ObjectMeta(o.Ctx, what, metadata, &meta.AsPartialObjectMetadata(m).ObjectMeta, old)
 	declared = validate.FilterEnforcedDeclarativeErrors(o.Ctx, declared, true)
-	return slices.Concat(validate.FilterCoveredHandwrittenErrors(o.Ctx, errs, declared, true), declared, late)
+	return slices.Concat(kinds.Uncovered(o.Ctx, errs, declared), declared, late)
 }
 
 // anyMeta checks metadata as that of any kind, whose name may be all that fits into a URL.

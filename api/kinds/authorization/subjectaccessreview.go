@@ -64,7 +64,7 @@ func invalid(all field.ErrorList) error {
 func check[T any](r *kinds.Context, review *T, handwritten func(*T) field.ErrorList, rules validate.ValidateFunc[*T]) error {
 	op := operation.Operation{Options: validation.DeclarativeValidationConfig().Options}
 	declared := validate.FilterEnforcedDeclarativeErrors(r.Ctx, rules(r.Ctx, op, nil, review, nil), true)
-	if all := append(validate.FilterCoveredHandwrittenErrors(r.Ctx, handwritten(review), declared, true), declared...); len(all) > 0 {
+	if all := append(kinds.Uncovered(r.Ctx, handwritten(review), declared), declared...); len(all) > 0 {
 		return invalid(all)
 	}
 	return nil

@@ -114,6 +114,6 @@ func Conditions(conditions []metav1.Condition, path *field.Path) field.ErrorList
 		declared = append(declared, metavalidation.Validate_Condition(ctx, operation.Operation{}, path.Index(i), &conditions[i], nil)...)
 	}
 	declared = validate.FilterEnforcedDeclarativeErrors(ctx, declared, true)
-	found := validate.FilterCoveredHandwrittenErrors(ctx, metavalidation.ValidateConditions(conditions, path), declared, true)
+	found := kinds.Uncovered(ctx, metavalidation.ValidateConditions(conditions, path), declared)
 	return append(found, kinds.Late(declared...)...)
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	resourcev1 "k8s.io/api/resource/v1"
-	"k8s.io/apimachinery/pkg/api/validate"
 	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -39,7 +38,7 @@ func validateClaimStatus(r *kinds.Context, obj, old *resourcev1.ResourceClaim) f
 		}
 	}
 	late := declared(resourcev1.Validate_ResourceClaimStatus, path, status, &old.Status)
-	return append(validate.FilterCoveredHandwrittenErrors(r.Ctx, all, late, true), late...)
+	return append(kinds.Uncovered(r.Ctx, all, late), late...)
 }
 
 func validateConsumer(c *resourcev1.ResourceClaimConsumerReference, path *field.Path) field.ErrorList {
