@@ -11,6 +11,7 @@ import (
 	"uuid"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apiserver/pkg/audit"
@@ -78,7 +79,12 @@ func (s *Server) pass(w *writer, req *http.Request, info *request.RequestInfo, l
 	if s.Audit != nil {
 		ctx = audit.WithAuditContext(ctx) // collects annotations
 	}
-	req, told := s.serving(w, req.WithContext(ctx), info, start)
+	writes := isWrite(req, info)
+	if writes {
+		ctx = wire.WithStatusNote(rest.WithReceipt(ctx, &w.receipt), &w.failure)
+	}
+	req = req.WithContext(ctx)
+	told := s.serving(w, req, info, start)
 	defer told.end()
 	u, err := s.authenticate(req)
 	if err != nil {
@@ -87,6 +93,9 @@ func (s *Server) pass(w *writer, req *http.Request, info *request.RequestInfo, l
 		return
 	}
 	told.by(u)
+	if writes {
+		defer func() { told.refused(s.recordRefusal(w, req, info, u)) }()
+	}
 	a := attributes(u, req, info)
 	w.trail, req = s.Audit.begin(w, req, a, long)
 	req, err = s.impersonate(w, req, &a)
@@ -295,6 +304,9 @@ type writer struct {
 
 	asked  authorizer.AttributesRecord // by whom, for what; set before the gate
 	inside bool                        // whether the gate let the request in
+
+	receipt rest.Receipt  // of a write
+	failure metav1.Status // with which this server answered a write; else zero
 
 	overheard *Message // the answer, when somebody wants to see it
 

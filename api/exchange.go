@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"k8s.io/apiserver/pkg/endpoints/request"
+
+	"kuberow/api/refusals"
 )
 
 // Exchange is a request and its answer as they passed by: what kubectl -v=8 shows, from the other side.
@@ -62,7 +64,7 @@ func (e *Exchange) end(w *writer) {
 
 // holdsCredentials names the resources whose objects let somebody in.
 func holdsCredentials(info *request.RequestInfo) bool {
-	return info.Resource == "secrets" || info.Resource == "tokenreviews" || info.Subresource == "token"
+	return refusals.HoldsCredentials(info.Resource, info.Subresource)
 }
 
 // withoutCredentials copies headers, and masks what lets somebody in as kubectl does: Authorization: Bearer <masked>.

@@ -6,6 +6,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -59,6 +60,7 @@ func (b *batch) read(ctx context.Context, ids []int64) (refusal *sqlstore.Outcom
 			b.ids = append(b.ids, id)
 			if p.Error != "" && refusal == nil {
 				refusal = &sqlstore.Outcome{ID: id, Refusal: p.Error}
+				b.server.recordProposal(&p, "", errors.New(p.Error))
 			}
 		}
 	}
@@ -128,23 +130,19 @@ func (a *attempt) refusal(err error) (*sqlstore.Outcome, error) {
 	if later(err) {
 		return nil, err
 	}
+	a.server.recordProposal(&a.Proposal, a.subresource, err)
 	return &sqlstore.Outcome{ID: a.ID, Key: a.Key, Refusal: reasonOf(err)}, nil
 }
 
 // refuse finishes all rows that are left. It uses one transaction, so that none is applied after a crash.
 func (b *batch) refuse(ctx context.Context, cause sqlstore.Outcome) error {
-	shown := cause.Refusal
-	if strings.HasPrefix(cause.Key, "/registry/secrets/") {
-		shown = "see the table proposal, because the reason may quote the Secret"
-	}
-	// Plain sqlite3 has returned by now, so its user sees no other error.
-	b.server.Logger.Warn("refused an SQL write", "proposal", cause.ID, "key", cause.Key, "reason", shown)
 	reason := fmt.Sprintf("not applied, because proposal %d was refused (%.200s)", cause.ID, cause.Refusal)
 	cause.Refusal += b.appliedWrites()
 	outcomes := []sqlstore.Outcome{cause}
 	for _, id := range b.ids {
 		outcomes = append(outcomes, sqlstore.Outcome{ID: id, Refusal: reason})
 	}
+	b.server.Refusals.Flush(ctx) // a client that waits for the outcome then finds both rows
 	return b.server.Store.FinishProposals(ctx, outcomes...)
 }
 

@@ -1,12 +1,11 @@
 package api
 
 import (
-	"errors"
 	"regexp"
-	"strconv"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"kuberow/api/refusals"
+	"kuberow/api/rest"
 )
 
 // undecodable matches what precedes the reason why the body of a POST or PUT could not be decoded.
@@ -30,14 +29,5 @@ func reasonOf(err error) string {
 // withoutObject keeps only the reason of a decoding error, which the API reports last, and for a patch only after the
 // whole patched object. The proposal's row already identifies the object.
 func withoutObject(err error) string {
-	var failure *apierrors.StatusError
-	if errors.As(err, &failure) && failure.ErrStatus.Details != nil {
-		for _, cause := range failure.ErrStatus.Details.Causes {
-			rest := strings.TrimPrefix(cause.Message, "Invalid value: ")
-			if object, err := strconv.QuotedPrefix(rest); err == nil && cause.Field == "patch" {
-				return strings.TrimPrefix(rest, object+": ")
-			}
-		}
-	}
-	return undecodable.ReplaceAllString(err.Error(), "")
+	return undecodable.ReplaceAllString(refusals.WithoutObject(new(rest.StatusOf(err))), "")
 }

@@ -7,8 +7,6 @@ import (
 
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
-
-	"kuberow/api/rest"
 )
 
 // Served is one request that was answered, for who watches the server work: the terminal of kuberow serve.
@@ -24,6 +22,7 @@ type Served struct {
 	Revision int64 // that it wrote; 0 for none
 	Origin   int64 // of the ripple that it belongs to
 	Resource bool
+	Refusal  string    // why a write was refused, as in the table refused_write
 	Exchange *Exchange // nil unless Config.Overhear asks
 }
 
@@ -32,15 +31,14 @@ type serving struct {
 	upgrade bool
 	told    Served
 	tell    func(Served)
-	receipt rest.Receipt
 	named   bool // by its path
 	w       *writer
 }
 
 // serving begins to note what a request does. Long-running requests are told when they end.
-func (s *Server) serving(w *writer, req *http.Request, info *request.RequestInfo, start time.Time) (*http.Request, *serving) {
+func (s *Server) serving(w *writer, req *http.Request, info *request.RequestInfo, start time.Time) *serving {
 	if s.Config.Served == nil {
-		return req, nil
+		return nil
 	}
 	t := &serving{tell: s.Config.Served, w: w, named: info.Name != "", told: Served{
 		At: start, Agent: req.UserAgent(), Command: req.Header.Get("Kubectl-Command"), Verb: info.Verb, Object: info.Path, Resource: info.IsResourceRequest,
@@ -56,13 +54,19 @@ func (s *Server) serving(w *writer, req *http.Request, info *request.RequestInfo
 	if s.Overhear > 0 {
 		t.told.Exchange = overhear(w, req, info, s.Overhear)
 	}
-	return req.WithContext(rest.WithReceipt(req.Context(), &t.receipt)), t
+	return t
 }
 
 // by notes who asks.
 func (t *serving) by(u user.Info) {
 	if t != nil {
 		t.told.User = u.GetName()
+	}
+}
+
+func (t *serving) refused(message string) {
+	if t != nil {
+		t.told.Refusal = message
 	}
 }
 
@@ -75,7 +79,7 @@ func (t *serving) end() {
 		t.told.Code = http.StatusSwitchingProtocols
 	}
 	var name string
-	if t.told.Revision, t.told.Origin, name = t.receipt.Written(); !t.named && name != "" {
+	if t.told.Revision, t.told.Origin, name = t.w.receipt.Written(); !t.named && name != "" {
 		t.told.Object += "/" + name
 	}
 	t.told.Exchange.end(t.w)

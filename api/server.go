@@ -24,6 +24,7 @@ import (
 
 	"kuberow/api/admission"
 	"kuberow/api/kinds"
+	"kuberow/api/refusals"
 	"kuberow/api/rest"
 	"kuberow/api/traffic"
 	"kuberow/api/wire"
@@ -69,6 +70,9 @@ type Config struct {
 
 	// Traffic records requests and injects faults; optional.
 	Traffic *traffic.Monitor
+
+	// Refusals records the writes that are refused; optional.
+	Refusals *refusals.Recorder
 
 	// Served is told about every request at its end; nil: nobody asks.
 	Served func(Served)
@@ -133,8 +137,8 @@ func New(c Config) (*Server, error) {
 	s.gate = newGate(s)
 	s.rest = rest.New(rest.Config{
 		Store: c.Store, Views: c.Views, Proposer: c.Proposer, Registry: c.Registry, Cluster: c.Cluster, Admission: c.Admission,
-		InstallViews: c.InstallViews,
-		Authorizer:   door{s}, Clock: c.Clock, Random: c.Random, UID: c.UID, Logger: c.Logger,
+		InstallViews: c.InstallViews, Refusals: c.Refusals,
+		Authorizer: door{s}, Clock: c.Clock, Random: c.Random, UID: c.UID, Logger: c.Logger,
 		Connect: c.Connect, Types: c.Types, Stopping: s.stopping, Observe: s.metrics.stored,
 	})
 	s.checks = append(s.builtInChecks(), c.Checks...)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,7 @@ Time runs downward, and each writer has a column. Work moves to the right (●)
 and status reports move back to the left (○). A line connects each write to its
 cause. Similar writes with the same cause are shown together, but all are
 counted. Repeated rounds, as in a rolling update, share one line (⋮).
+The summary names a write that the API server refused.
 
 With --follow, each later command is drawn once the controllers have finished
 reacting to it.`,
@@ -47,6 +49,9 @@ reacting to it.`,
 				}
 				return followRipples(c, dir, db, origin-1, tell)
 			}
+			if len(args) == 0 && (err == nil || errors.Is(err, ripple.ErrNobody)) {
+				err = cmp.Or(noteLaterRefusal(c, db, origin), err)
+			}
 			if err != nil {
 				return err
 			}
@@ -59,9 +64,19 @@ reacting to it.`,
 	}
 	dataDir(c, &dir)
 	namespaced(c, &namespace)
-	c.Flags().BoolVar(&all, "all", false, "Print every line, including repeated rounds and those that do not fit")
+	c.Flags().BoolVar(&all, "all", false, "Print every line, including repeated rounds, and every refused write")
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "Keep drawing later commands")
 	return cleansUpOnBrokenPipe(c)
+}
+
+// noteLaterRefusal keeps the last ripple from passing for that of a later command, which changed nothing.
+func noteLaterRefusal(c *cobra.Command, db *sqlx.DB, origin int64) error {
+	refusals, err := ripple.RefusedAfter(c.Context(), db, origin)
+	for i := range refusals {
+		text := fmt.Sprintf("The last %s changed nothing. %s", screen.Plain(refusals[i].Command), refusals[i].Sentence())
+		c.PrintErrf("%s\n\n", screen.Wrap(text, "", screen.Of(c.ErrOrStderr()).Width))
+	}
+	return err
 }
 
 // printRipple fits it to a screen, with room for the sentence above, the sum below and the next prompt.
@@ -69,7 +84,15 @@ func printRipple(c *cobra.Command, db *sqlx.DB, rows []ripple.Row, all bool) err
 	on := screen.Of(c.OutOrStdout())
 	o := ripple.Options{Width: on.Width, Color: on.Color}
 	if all {
-		return ripple.Print(c.Context(), db, ripple.Unroll(rows), o, c.OutOrStdout())
+		r := ripple.Unroll(rows)
+		refusals, err := ripple.Refusals(c.Context(), db, r.Origin)
+		if err == nil {
+			err = ripple.Print(c.Context(), db, r, o, c.OutOrStdout())
+		}
+		if err != nil {
+			return err
+		}
+		return printRefusals(c.OutOrStdout(), refusals, 0)
 	}
 	if on.Terminal {
 		o.Lines = max(on.Height-6, 18)

@@ -12,6 +12,8 @@ import (
 	"kuberow/walkthrough/inspect/ripple"
 )
 
+const refusalsInWhy = 3
+
 func why() *cobra.Command {
 	var dir, namespace string
 	c := &cobra.Command{
@@ -19,7 +21,8 @@ func why() *cobra.Command {
 		Long: `Show the write that created or deleted an object, followed by its causes.
 
 If a deletion had to wait, show who requested it, which finalizers or grace
-period held the object, and what released each of them.`,
+period held the object, and what released each of them. Then show the writes
+to the object that the API server refused, and that have not succeeded since.`,
 		Example: "  kuberow why pod/web-5d8f7c-x2x4k",
 		Args:    oneObject,
 		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) error {
@@ -31,6 +34,14 @@ period held the object, and what released each of them.`,
 			if err != nil {
 				return err
 			}
+			refusals, err := ripple.RefusalsAbout(c.Context(), db, key)
+			if err != nil {
+				return err
+			}
+			if len(sections) == 0 && len(refusals) > 0 {
+				fmt.Fprintf(c.OutOrStdout(), "%s is not in the retained history.\n", screen.Plain(objectOf(args)))
+				return printRefusals(c.OutOrStdout(), refusals, refusalsInWhy)
+			}
 			if len(sections) == 0 {
 				return errors.Join(warnOfAbsence(c, db, objectOf(args), namespace), fmt.Errorf(
 					"%s not found in the retained history; check its name and namespace (-n)", objectOf(args)))
@@ -39,6 +50,9 @@ period held the object, and what released each of them.`,
 				return err
 			}
 			if err := ripple.PrintSections(sections, screen.Of(c.OutOrStdout()).Width, c.OutOrStdout()); err != nil {
+				return err
+			}
+			if err := printRefusals(c.OutOrStdout(), refusals, refusalsInWhy); err != nil {
 				return err
 			}
 			suggestDiagnosis(c, db, key, objectOf(args), namespace)

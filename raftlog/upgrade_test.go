@@ -22,7 +22,7 @@ func older(t *testing.T, path string) {
 	must(t, s.Write(t.Context(), func(db sqlstore.Execer) error {
 		_, err := db.ExecContext(t.Context(), `
 			DROP TABLE client_compaction; DROP TABLE raft_overwritten; DROP TABLE raft_progress; DROP TABLE raft_lab;
-			DROP TABLE volume_file; DROP TABLE container_log; DROP TABLE setting; DROP TABLE api_request; DROP TABLE fault_rule;
+			DROP TABLE volume_file; DROP TABLE container_log; DROP TABLE setting; DROP TABLE api_request; DROP TABLE fault_rule; DROP TABLE refused_write;
 			ALTER TABLE request DROP COLUMN cause_inferred;
 			DROP TABLE proposal; CREATE TABLE proposal (id INTEGER PRIMARY KEY, key, value, patch, status, error);
 			DROP INDEX kv_ended; UPDATE kv SET create_revision = 0 WHERE version = 0;

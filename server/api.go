@@ -27,6 +27,7 @@ import (
 	"kuberow/api/kinds/builtin"
 	"kuberow/api/oldest"
 	"kuberow/api/openapi"
+	"kuberow/api/refusals"
 	"kuberow/api/rest"
 	"kuberow/api/stream"
 	"kuberow/api/traffic"
@@ -64,7 +65,8 @@ type apiServer struct {
 	aggregator *aggregation.Aggregator
 	metrics    *metrics.Server
 	traffic    *traffic.Monitor
-	versions   *oldest.Checker // nil without --oldest-version
+	refusals   *refusals.Recorder // nil if the cluster takes no writes
+	versions   *oldest.Checker    // nil without --oldest-version
 	kept       atomic.Pointer[[]controllers.Kept]
 
 	settled func(ctx context.Context, revision int64) error
@@ -98,7 +100,7 @@ func buildAPI(
 	return a, a.build(ctx, audit, hooks)
 }
 
-// monitorTraffic precedes build, so that the recorder stops after the last request.
+// monitorTraffic precedes build, so that the recorders stop after the last request.
 func (a *apiServer) monitorTraffic(intercept traffic.Interceptor) {
 	a.traffic = &traffic.Monitor{
 		Store: a.store, Clock: a.sources.clock.Now, Log: a.log, WriteError: writeError,
@@ -106,6 +108,12 @@ func (a *apiServer) monitorTraffic(intercept traffic.Interceptor) {
 	}
 	if a.config.RecordRequests {
 		a.spawn(a.traffic.Run)
+	}
+	if a.config.Mode.Writable() {
+		a.refusals = refusals.New(a.store, a.log)
+	}
+	if a.config.Mode.Live() { // otherwise each turn flushes
+		a.spawn(a.refusals.Run)
 	}
 }
 
@@ -139,7 +147,7 @@ func (a *apiServer) build(ctx context.Context, audit *api.Audit, hooks hooks) (e
 	a.server, err = api.New(api.Config{
 		RequestTimeout: a.config.RequestTimeout, PriorityAndFairness: a.config.PriorityAndFairness,
 		MaxInflight: a.config.MaxInflight, MaxMutatingInflight: a.config.MaxMutatingInflight,
-		Audit: audit, Traffic: a.traffic, Served: a.plane.Served(hooks.served), Overhear: hooks.overhear,
+		Refusals: a.refusals, Audit: audit, Traffic: a.traffic, Served: a.plane.Served(hooks.served), Overhear: hooks.overhear,
 		Logger: a.plane.Logger(nodeos.APIServer, a.log),
 		Store:  a.store, Views: a.views, Proposer: a.secrets, Registry: a.registry, Cluster: a.cluster,
 		InstallViews: a.lazyViews,

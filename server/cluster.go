@@ -57,6 +57,7 @@ func (c *Cluster) Settled(ctx context.Context, revision int64) error {
 		if err := c.switches.readSwitches(ctx); err != nil && !errors.Is(err, errOvertaken) {
 			return err
 		}
+		defer c.api.refusals.Flush(context.WithoutCancel(ctx))
 		return r.Settled(ctx, revision)
 	}
 	return nil

@@ -76,6 +76,7 @@ func (t *turns) inTurn(next http.Handler) http.Handler {
 			return
 		}
 		next.ServeHTTP(w, req)
+		t.api.refusals.Flush(t.ctx)
 		t.open.expires = time.Now().Add(openTurnTimeout)
 	})
 }
@@ -114,6 +115,7 @@ func (t *turns) act(do func()) {
 		if t.member.node.Status().Applied != before {
 			t.pass(time.Second)
 		}
+		t.api.refusals.Flush(t.ctx)
 	}()
 	do()
 }
@@ -122,6 +124,7 @@ func (t *turns) act(do func()) {
 func (t *turns) pass(by time.Duration) {
 	err := t.store.SyncCommits(false)
 	t.steps(by)
+	t.api.refusals.Flush(t.ctx)
 	err = errors.Join(err, t.store.SyncCommits(true), t.store.PinClock(t.ctx, t.fake.Now().Unix()))
 	if err != nil && t.ctx.Err() == nil {
 		t.log.Error("failed to store the clock", "error", err)

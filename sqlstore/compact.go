@@ -26,6 +26,7 @@ func (tx *Tx) applyCompact(c *Compact, res *Result) {
 		tx.st.compact = max(tx.st.compact, c.Revision)
 		tx.fail("write where history begins", tx.setHistory(history))
 		tx.fail("compact proposals", tx.s.writer.exec(compactProposals))
+		tx.fail("compact refusals", tx.s.writer.exec(compactRefusals+"?", history))
 		res.Succeeded = true
 	}
 }

@@ -18,6 +18,9 @@ const compactProposals = `
 		AND id <= (SELECT id FROM proposal WHERE status <> 'pending' ORDER BY id DESC LIMIT 1 OFFSET 1000);
 	UPDATE proposal SET ` + erased + ` WHERE status <> 'pending' AND coalesce(value, patch) <> '"erased"';`
 
+// compactRefusals is followed by the revision at which the history begins. A message can quote the values of its request.
+const compactRefusals = `DELETE FROM refused_write WHERE after_revision <= `
+
 // CompactedIndex returns the newest Raft entry that only wrote history which compaction has given up, or 0.
 func (tx *Tx) CompactedIndex() (uint64, error) {
 	oldest, err := oldestRevision(tx.s.writer, tx.st.compact)

@@ -19,7 +19,7 @@ import (
 
 // guarded are the tables that change by Tx alone. Not here: proposal, clock_step, controller, clock_pin, raft_lab and fault_rule, which are for others to write.
 var guarded = []string{"kv", "live", "label", "field", "owner", "resource", "lease", "request", "store", "raft_log", "raft_state", "raft_member", "raft_overwritten",
-	"raft_progress", "sweep", "client_compaction", "volume_file", "container_log", "setting", "api_request"}
+	"raft_progress", "sweep", "client_compaction", "volume_file", "container_log", "setting", "api_request", "refused_write"}
 
 const guardFunction = "only_the_server_writes_here__insert_into_proposal"
 

@@ -83,6 +83,7 @@ func (s *Store) replace(ctx context.Context, also func(tx *Tx) error) error {
 		script.WriteString(copyRows("snapshot", table, `true`))
 	}
 	script.WriteString(compactProposals) // as the compactions that the snapshot skips would have
+	script.WriteString(compactRefusals + "(SELECT " + dbfile.OldestRevision + " FROM main.store);")
 	if _, err := s.writer.c.ExecContext(ctx, script.String()); err != nil {
 		return err
 	}

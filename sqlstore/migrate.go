@@ -19,6 +19,7 @@ func migrations(from int64) []string {
 		definition("api_request") + definition("fault_rule") + addInferred,
 		rebuild("sweep", `INSERT INTO sweep (one, revision) SELECT one, revision FROM temp.old;`) +
 			rebuild("proposal", toVersion6),
+		definition("refused_write"),
 	}[from-1:]
 }
 

@@ -37,6 +37,7 @@ var recreatable = map[string]string{
 	"live": "", "label": "", "field": "", "owner": "",
 	"proposal": "", "clock_step": "", "clock_pin": "", "controller": "",
 	"raft_lab": "", "raft_progress": "", "raft_overwritten": "", "api_request": "", "fault_rule": "",
+	"refused_write":     "",
 	"sweep":             `INSERT INTO sweep (one, revision) VALUES (1, 0)`,
 	"client_compaction": `INSERT INTO client_compaction (one, revision) VALUES (1, 0)`,
 }

@@ -12,4 +12,4 @@ var Schema string
 const ApplicationID = 0x6b726f77
 
 // SchemaVersion is the user_version that this binary writes and understands.
-const SchemaVersion = 6
+const SchemaVersion = 7

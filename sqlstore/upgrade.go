@@ -105,7 +105,7 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 			}
 		}
 	}
-	if !disposable {
+	if !disposable && from < 6 { // later steps replace no table
 		if err := rejectAddedColumns(ctx, tx, from); err != nil {
 			return err
 		}
@@ -115,7 +115,9 @@ func migrate(ctx context.Context, tx *sqlx.Tx, from int64, disposable bool) erro
 			before = append(before, definition(table)+recreatable[table])
 		}
 	}
-	before = append(before, takeStatements(have["proposal_statement"]))
+	if from < 6 {
+		before = append(before, takeStatements(have["proposal_statement"]))
+	}
 	script := slices.Concat(before, migrations(from))
 	script = append(script, `UPDATE store SET schema_version = `+itoa(SchemaVersion))
 	for _, guard := range slices.Concat(guards(), proposalTriggers()) {
@@ -139,6 +141,7 @@ var introduced = map[string]int64{
 	"volume_file": 4, "container_log": 4, "setting": 4,
 	"api_request": 5, "fault_rule": 5,
 	"proposal_pending": 6, "trigger proposal_check": 6, "trigger proposal_run": 6, "trigger proposal_fail": 6,
+	"refused_write": 7,
 }
 
 // conflicts reports whether an object in a file of the given version is the user's, and has a name that kuberow

@@ -21,7 +21,7 @@ import (
 // fixture unpacks the database that an earlier build wrote, and runs statements on it.
 // Version 2 is the version 1 file, upgraded by the store and views of commit 6289cfb. Version 3 and snapshot3 were
 // written by the f4636c9 binary, with one Deployment and a deleted ConfigMap. Version 4 is version 3, upgraded.
-// Version 5 is version 4 after a start of the dc085d83 binary.
+// Version 5 is version 4 after a start of the dc085d83 binary, and version 6 is that after one of c6a243f9.
 // The current version is the previous one, upgraded now.
 func fixture(t *testing.T, version int, statements ...string) string {
 	t.Helper()
@@ -215,5 +215,18 @@ func TestFailedCommitKeepsTheBackupOnlyIfItMayHaveSucceeded(t *testing.T) {
 		if queryText(t, path, allHistory) != history {
 			t.Errorf("fault %d: the history changed", fault)
 		}
+	}
+}
+
+func TestVersion6KeepsItsPendingProposals(t *testing.T) {
+	const proposals = `SELECT group_concat(concat_ws('|', id, key, value, patch, status, verb, uid, base, command)) FROM proposal`
+	path := fixture(t, 6,
+		`UPDATE deployments SET replicas = 5`,
+		`INSERT INTO proposal (key, value) VALUES ('/registry/configmaps/default/new', '{}')`)
+	before := queryText(t, path, proposals)
+	store := storetest.OpenWith(t, sqlstore.Options{Path: path})
+	pending, err := store.PendingProposals(t.Context())
+	if after := queryText(t, path, proposals); err != nil || len(pending) != 2 || after != before {
+		t.Errorf("%d are pending (%v), and the rows are\n%s\nwant\n%s", len(pending), err, after, before)
 	}
 }

@@ -187,7 +187,7 @@ func reserved(name string) bool {
 	case "kv", "live", "label", "field", "owner", "resource", "lease", "request", "store", "raft_log",
 		"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab", "sweep", "proposal", "clock_step", "controller", "clock_pin",
 		"client_compaction", "volume_file", "container_log", "setting", "api_request", "fault_rule",
-		"proposal_pending":
+		"refused_write", "proposal_pending":
 		return true
 	}
 	return strings.HasPrefix(name, "sqlite_")

@@ -47,6 +47,7 @@ FROM (
   UNION ALL SELECT * FROM connection_problems
   UNION ALL SELECT * FROM policy_problems
   UNION ALL SELECT * FROM request_problems
+  UNION ALL SELECT * FROM refusal_problems
   UNION ALL SELECT * FROM access_problems
   UNION ALL SELECT * FROM scaling_problems
   UNION ALL SELECT * FROM deletion_problems

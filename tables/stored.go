@@ -105,8 +105,9 @@ func (s schema) temporary() map[string]View {
 		}
 	}
 	if _, exists := s.objects["api_request"]; !exists { // a copy of the past
-		const name = "request_problems"
-		views[name] = View{name, "CREATE VIEW " + name + " AS\n" + builtinMark + "SELECT * FROM problem_columns"}
+		for _, name := range []string{"request_problems", "refusal_problems"} {
+			views[name] = View{name, "CREATE VIEW " + name + " AS\n" + builtinMark + "SELECT * FROM problem_columns"}
+		}
 	}
 	return views
 }
@@ -164,6 +165,12 @@ var PodsRow = sync.OnceValue(func() string {
 		panic(err) // the file is part of the program
 	}
 	return "(" + regexp.MustCompile(`--.*`).ReplaceAllString(row, "") + pods.ownKind() + ")"
+})
+
+// OpenRefusals returns the query of open_refusals in parentheses, for a reader that may run before the views exist.
+var OpenRefusals = sync.OnceValue(func() string {
+	_, query, _ := strings.Cut(parseFile("open_refusals.sql").Views[0].SQL, " AS\n")
+	return "(" + query + "\n)"
 })
 
 // CopyUserViews adds the user's own views of an attached database to the main one, which has no views yet. It copies

@@ -32,6 +32,10 @@ const (
 
 // mutatingAdmission lets plugins change obj. current is the row that an update or a deletion is based on.
 func (o *op) mutatingAdmission(operation string, obj runtime.Object, current *row) error {
+	o.tried.New = obj
+	if current != nil {
+		o.tried.Old = current.obj
+	}
 	a := o.attributes(operation, obj, current)
 	restore := o.guardManaged(obj)
 	for {

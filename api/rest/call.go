@@ -103,7 +103,11 @@ func (r *REST) serve(w http.ResponseWriter, req *http.Request) error {
 			return err
 		}
 	}
-	return c.dispatch()
+	err = c.dispatch()
+	if receipt, ok := ctx.Value(receiptKey{}).(*Receipt); err != nil && ok {
+		receipt.failed = c.op
+	}
+	return err
 }
 
 // sender reads who asks from the request.
@@ -209,6 +213,7 @@ func (c *call) decode(body []byte, mediaType, fieldValidation string) (runtime.O
 	if err != nil {
 		return nil, err
 	}
+	c.tried.New = obj
 	more, err := pruned(c.Version, obj)
 	if err != nil {
 		gvk := c.Version.GVK

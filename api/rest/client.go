@@ -25,7 +25,7 @@ import (
 // included, in the name of the user it names; only the bytes are missing.
 
 // Client writes in process.
-func (r *REST) Client() kinds.Client { return client{rest: r} }
+func (r *REST) Client() kinds.Client { return recordingClient{r} }
 
 // Reader reads in process.
 func (r *REST) Reader() kinds.Reader { return reader{r} }
@@ -107,6 +107,8 @@ type client struct {
 	// request that was authorized as a whole (a binding updates the pod that it binds), and of its command line.
 	part *commandLine
 	of   *kinds.Resource // what the op is about
+
+	begun **op // if set, receives the op of the write
 }
 
 // op makes the op of a write and asks whether the user may.
@@ -127,6 +129,10 @@ func (c client) op(ctx context.Context, verb string, w *kinds.Write) (*op, error
 		sender.line = *c.part
 	}
 	o := c.rest.newOp(ctx, sender, verb, res, version, sub, w.Namespace, w.Name)
+	if c.begun != nil {
+		*c.begun = o
+	}
+	o.tried.New = w.Object
 	o.CountedAt = w.CountedAt
 	o.patient = c.part == nil
 	o.manager, o.unmanaged, o.Cause, o.DryRun = managerOf(cmp.Or(w.Manager, w.Agent)), w.Unmanaged, w.Cause, w.DryRun

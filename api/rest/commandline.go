@@ -103,6 +103,8 @@ type Receipt struct {
 	mu               sync.Mutex
 	revision, origin int64
 	name             string
+
+	failed *op // the request's own, if it has failed; only its goroutine uses this
 }
 
 type receiptKey struct{}

@@ -62,10 +62,10 @@ func (o *op) create(obj runtime.Object, m metav1.Object) (written row, _ error) 
 			return row{}, err
 		}
 	}
-	generated := m.GetName() == "" && m.GetGenerateName() != ""
+	o.generated = m.GetName() == "" && m.GetGenerateName() != ""
 	o.systemMeta(m)
 	clone := runtime.Object.DeepCopyObject
-	if o.strategy.Copy != nil && !generated {
+	if o.strategy.Copy != nil && !o.generated {
 		clone = o.strategy.Copy
 	}
 	names, admitted := 1, false
@@ -74,7 +74,7 @@ func (o *op) create(obj runtime.Object, m metav1.Object) (written row, _ error) 
 		switch {
 		case errors.Is(err, errRetry): // an allocated address or port was taken, or the namespace changed
 			admitted = true
-		case errors.As(err, &nameTakenError{}) && generated && names < maxNames:
+		case errors.As(err, &nameTakenError{}) && o.generated && names < maxNames:
 			names, admitted = names+1, false
 			m.SetName("")
 			o.systemMeta(m)

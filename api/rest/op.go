@@ -13,6 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"kuberow/api/kinds"
+	"kuberow/api/rest/internal/causes"
 	"kuberow/api/rest/internal/fields"
 	"kuberow/api/rest/internal/render"
 	"kuberow/api/traffic"
@@ -35,6 +36,8 @@ type op struct {
 	asked     string                          // the name that the request had, also when a webhook changed it
 	proposal  *Proposal                       // the SQL write that this carries out, until it has written; usually nil
 	scales    *scaleChange                    // what a change of the scale subresource is; nil: it can be read off the objects
+	generated bool                            // the new object's name was drawn from generateName
+	tried     causes.Write                    // the objects as far as they are known, in case the write is refused
 }
 
 // who is the sender of a request.

@@ -61,6 +61,7 @@ func createEviction(r *kinds.Context, in runtime.Object) (runtime.Object, error)
 		return nil, fmt.Errorf("Non-matching dry-run options in request and content: %v and %v", all, options.DryRun)
 	}
 	dryRun := r.DryRun || len(options.DryRun) > 0
+	r.DryRun = dryRun // so that a refusal is not recorded
 	obj, err := r.Reader.Get(r.Ctx, podsGR(), r.Namespace, r.Name)
 	if err != nil {
 		return nil, err

@@ -3,6 +3,7 @@ package reconcile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path"
@@ -13,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"kuberow/api/refusals"
 	"kuberow/sqlstore"
 )
 
@@ -138,11 +140,21 @@ func (a *lane) one(ctx context.Context, w *Write) {
 			return
 		}
 		a.l.r.cfg.Logger.Log(ctx, failureLevel(ctx, err), "write failed", "controller", a.l.c.Name, "verb", w.Verb,
-			"resource", w.Resource, "subresource", w.Subresource, "namespace", w.Namespace, "name", w.Name, "error", err)
+			"resource", w.Resource, "subresource", w.Subresource, "namespace", w.Namespace, "name", w.Name,
+			"error", printable(w, err))
 		if w.Failed != nil {
 			a.follow(ctx, cause, w.Failed(err))
 		}
 	}
+}
+
+// printable returns the text of a write's error, without what it may quote of a Secret.
+func printable(w *Write, err error) string {
+	var failure apierrors.APIStatus
+	if !refusals.HoldsCredentials(w.Resource.Resource, w.Subresource) || !errors.As(err, &failure) {
+		return err.Error()
+	}
+	return (&refusals.Write{Confidential: true}).Message(new(failure.Status()))
 }
 
 // failureLevel is how loudly a failure is told. That somebody else was faster is

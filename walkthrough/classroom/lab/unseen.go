@@ -13,6 +13,8 @@ var unseen = map[string]string{
 	"container_log":       "logs",
 	"volume_file":         "files",
 	"api_request":         "record of reads or rejected requests",
+	"refused_write":       "record of reads or rejected requests",
+	"open_refusals":       "record of reads or rejected requests",
 	"permissions_used":    "record of reads or rejected requests",
 	"permissions_unused":  "record of reads or rejected requests",
 	"permissions_missing": "record of reads or rejected requests",

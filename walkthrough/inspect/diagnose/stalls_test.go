@@ -22,7 +22,7 @@ Blocked or failing work:
   horizontalpodautoscaler/sidecar: Its controller reports: missing request for cpu in container sidecar
 
 Not checked:
-  denied API requests, which only kuberow serve --record-requests stores
+  denied API reads, which only kuberow serve --record-requests stores
 `
 	if got := s.run(Options{Key: "/registry/deployments/default/web"}).Text(screen.Screen{}); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)

@@ -77,7 +77,7 @@ func (r *reader) unchecked(ctx context.Context, o Options, asked object) ([]stri
 	return notes, err
 }
 
-const unrecorded = "denied API requests, which only kuberow serve --record-requests stores"
+const unrecorded = "denied API reads, which only kuberow serve --record-requests stores"
 
 // noteForbidden extends the note about unrecorded requests if a failing pod's log suggests a denial. Unlike the plain
 // note, that one is printed with findings.

@@ -12,6 +12,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
 	"strings"
 	"sync"
 	"time"
@@ -75,6 +76,9 @@ func (t *Terminal) Served(r api.Served) {
 	}
 	if t.All || t.lines.Allow() {
 		text := line(&r, t.Screen.Width)
+		if r.Refusal != "" && r.Code != http.StatusConflict {
+			text += "\n" + screen.Wrap(screen.Cut(screen.Plain(r.Refusal), longestRefusal), indent, t.Screen.Width)
+		}
 		if r.Exchange != nil {
 			text += exchange(&r, t.Screen.Terminal)
 		}
@@ -96,6 +100,12 @@ func (t *Terminal) tellMore() {
 	fmt.Fprintf(t.Out, "          and %d more requests; writes are in the request table, and kuberow serve -v logs all\n", t.more)
 	t.more = 0
 }
+
+// indent aligns a text with the status of the request above it.
+const indent = "          "
+
+// longestRefusal keeps a message to a few lines. The client has all of it.
+const longestRefusal = 300
 
 // longestClient bounds the name of a program, which may call itself what it likes.
 const longestClient = 40
@@ -131,7 +141,7 @@ func (t *Terminal) tell(origin int64) {
 	if err != nil || summary == "" {
 		return
 	}
-	text := screen.Wrap(summary, strings.Repeat(" ", 10), t.Screen.Width)
+	text := screen.Wrap(summary, indent, t.Screen.Width)
 	if t.Screen.Color {
 		text = "\x1b[1m" + text + "\x1b[0m"
 	}

@@ -99,9 +99,7 @@ func leftOut(lines, room int) (from, to int) {
 
 // headline is the answer to "what did my line do?"; the lines are its proof.
 func (r *Ripple) headline(aftermath string, width int) string {
-	if aftermath != "" {
-		aftermath = strings.ToUpper(aftermath[:1]) + aftermath[1:] + "."
-	}
+	aftermath = asSentence(aftermath)
 	answer := cmp.Or(aftermath, "No controller reacted.")
 	if n := len(r.Others); n > 0 {
 		answer = fmt.Sprintf("%s wrote %d. %s wrote %d more in %s.", capital(r.By), r.Yours, capital(others(n)), r.Rows-r.Yours, took(r.Took))
@@ -117,6 +115,9 @@ func (r *Ripple) sentence(aftermath string) string {
 	answer := cmp.Or(aftermath, "no controller reacted")
 	if n := len(r.Others); n > 0 {
 		answer = fmt.Sprintf("%s wrote %d, %s wrote %d more in %s", r.By, r.Yours, others(n), r.Rows-r.Yours, took(r.Took))
+		if aftermath != "" {
+			answer += "; " + aftermath
+		}
 	}
 	return fmt.Sprintf("One %s, %s: %s.", r.Title, count(r.Rows, "row"), answer)
 }

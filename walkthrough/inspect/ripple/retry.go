@@ -67,9 +67,12 @@ const awaitsRetrySQL = repairs + `
 			AND live.key GLOB '/registry/replicasets/*'
 			AND iif(instr(blocked.value, '"ReplicaFailure"') AND json_valid(blocked.value), ` + mayBeRepaired + `, 0))`
 
-// Aftermath returns a clause about a failed write that a controller retried after the command, or will retry.
-// It returns "" if there is none.
+// Aftermath returns a clause about the ripple's refused writes. Without any, it is about a failed write that a
+// controller retried after the command, or will retry. It returns "" if there is none.
 func (r *Ripple) Aftermath(ctx context.Context, db sqlx.QueryerContext) (string, error) {
+	if clause, err := r.refused(ctx, db); clause != "" || err != nil {
+		return clause, err
+	}
 	var retried []Row
 	var waits bool
 	err := sqlx.SelectContext(ctx, db, &retried, retriedSQL, r.Origin, int64(retryWindow))

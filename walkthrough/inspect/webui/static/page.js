@@ -93,7 +93,7 @@ function grow(c) {
   if (c.whole) { Object.assign(feed, c, { commands: c.commands || [] }); ripples.clear(); $('#sql').hidden = $('[data-jump=sql]').hidden = !c.asks; }
   else { feed.marks += c.marks; feed.last = c.last; feed.commands.push(...c.commands || []); }
   for (const o of c.origins || []) { outdated.add(o); if (ripples.has(o)) ripples.get(o).old = true; }
-  for (const r of ripples.values()) if (r.aftermath && r.who.length === 1) r.old = true;   // the retry joins another ripple
+  for (const r of ripples.values()) if (r.aftermath) r.old = true;   // a retry can join another ripple, or write nothing
   drawn.strip = null;
   if (!opened) { opened = true; read(); replays = !calm && feed.server !== 'stopped' && !location.hash && feed.commands.length > 0; }
   show();

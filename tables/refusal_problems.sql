@@ -1,0 +1,37 @@
+-- The rule for a controller or operator whose writes the API server keeps refusing.
+--
+-- view: refusal_problems
+
+-- refusal_problems: one row per write that a controller has retried in vain for ten seconds, and is still retrying.
+CREATE VIEW refusal_problems AS
+SELECT * FROM problem_columns
+
+UNION ALL
+SELECT 'refused' AS rule, subject.key, 'a controller''s write is refused' AS symptom,
+  printf('%s keeps trying to %s %s, and is refused. The API server reports: %s',
+    iif(r.user GLOB 'system:node:*' OR r.agent GLOB '*/*' OR r.agent = '', r.user, r.agent), r.verb,
+    iif(subject.key <> r.key, o.object, iif(instr(r.resource, '/'),
+      'its ' || substr(r.resource, instr(r.resource, '/') + 1), 'it')), r.message) AS cause,
+  json_set('{}', {{identity 'user', r.user, 'verb', r.verb, 'resource', r.resource}}) AS suspects,
+  'kuberow sql "SELECT * FROM open_refusals"' AS command
+FROM refused_write AS r CROSS JOIN open_refusals AS o ON o.id = r.id
+  -- An object that was never created is missed by its owner, or else by the controller's account or the namespace.
+  CROSS JOIN live AS subject ON subject.key = coalesce(
+    (SELECT key FROM live WHERE key = r.key),
+    (SELECT key FROM live WHERE uid = r.owner_uid AND uid <> ''),
+    (SELECT key FROM live WHERE r.user GLOB 'system:serviceaccount:*'
+      AND key = '/registry/serviceaccounts/' || replace(substr(r.user, 23), ':', '/')),
+    '/registry/namespaces/' || iif(r.namespace = '', 'kube-system', r.namespace))
+WHERE r.command = '' AND r.impersonator = ''
+  AND (r.cause_revision <> 0 OR r.user GLOB 'system:*' AND r.user <> 'system:admin')
+  AND r.count > 2 AND r.at - r.first_at >= 10e9 AND r.resource <> 'events'
+  -- The built-in controllers retry within a minute. controller-runtime doubles its delay, up to 1,000 seconds.
+  AND (SELECT now FROM observed_clock) - r.at / 1e9 < 70 + iif(r.agent GLOB '*/*', min((r.at - r.first_at) / 1e9, 1000), 0)
+  -- A later message replaces an earlier one.
+  AND NOT EXISTS (SELECT * FROM refused_write AS newer
+    WHERE newer.key = r.key AND newer.user = r.user AND newer.resource = r.resource AND newer.namespace = r.namespace
+      AND newer.count > 2 AND newer.at - newer.first_at >= 10e9 AND (newer.at, newer.id) > (r.at, r.id))
+  -- workload_problems explains these, and request_problems those that a recorded request was denied.
+  AND NOT (r.verb = 'create' AND r.user GLOB 'system:*kube-*controller*'
+    AND r.resource IN ('pods', 'jobs', 'replicasets', 'persistentvolumeclaims'))
+  AND NOT (r.code = 403 AND r.user GLOB 'system:serviceaccount:*' AND r.user IN (SELECT user FROM api_request WHERE denied));
