@@ -87,6 +87,15 @@ var exercises = map[string][]attempts{
 			"SELECT key FROM raft_overwritten WHERE key LIKE '%/sale-%'",
 			"SELECT key FROM live WHERE resource = 'configmaps' AND namespace = 'default'",
 		}}},
+	"9-controller": {{
+		[2]string{
+			"SELECT user, name FROM request, live WHERE request.key = live.key AND resource = 'pods' AND verb = 'create' " +
+				"AND path NOT LIKE '%/binding'",
+			"SELECT name, user FROM request JOIN live ON create_request_id = request.id WHERE live.key LIKE '/registry/pods/%'",
+		}, [2]string{
+			"SELECT name, user FROM live JOIN kv USING (id) JOIN request ON request.id = request_id WHERE resource = 'pods'",
+			"SELECT name, user FROM live JOIN request ON request.id = create_request_id WHERE name LIKE 'shop-%-%'",
+		}}},
 	book.Mystery: {{
 		[2]string{
 			"SELECT * FROM request WHERE key LIKE '%/shop' AND verb = 'delete'",

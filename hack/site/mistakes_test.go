@@ -73,6 +73,15 @@ var conclusions = map[string]map[string]string{
 		"majority/cluster.db":               `^.*/sale-cake\|1\|1\n(.*/sale-cake.*\n)*$`,
 		"SELECT key FROM live":              `^.*/sale-cake\n$`,
 	},
+	"9-controller": {
+		"AS unscheduled":    `^till\n$`,
+		"wait pod/till":     `condition met`,
+		"AS missing":        `^shop-\w+\|2\n$`,
+		"stays as it is":    `The shop stays as it is`,
+		"open_refusals":     `^create\|pods/default/shop-\w+-\*\|403\|.*exceeded quota.*\n$`,
+		"status, node":      `^(shop-.*\|0/1\|Running\|node-1\n){2}till\|1/1\|Running\|node-2\n$`,
+		"create_request_id": `^till\|admin\n(shop-.*\|system:admin\n){2}shop-.*replicaset-controller\n$`,
+	},
 	book.Mystery: {"IS NOT NULL": `^\d+\|dan\n$`},
 }
 

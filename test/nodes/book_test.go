@@ -20,13 +20,14 @@ import (
 
 // TestBookOnUpstream follows the book's sections "On real Kubernetes" on upstream's control plane, without kuberow.
 func TestBookOnUpstream(t *testing.T) {
-	chapters, err := filepath.Glob(filepath.Join(repository, book.Dir, "[1-8]-*.md"))
+	chapters, err := filepath.Glob(filepath.Join(repository, book.Dir, "[1-9]-*.md"))
 	e2e.Must(t, err)
-	if len(chapters) != 8 {
+	chapters = slices.DeleteFunc(chapters, func(file string) bool { return filepath.Base(file) == book.Mystery+".md" })
+	if len(chapters) != 9 {
 		t.Fatalf("found the chapters %q", chapters)
 	}
 	plane := startUpstream(t)
-	// The last chapter leaves etcd without a quorum.
+	chapters[7], chapters[8] = chapters[8], chapters[7] // chapter 8 leaves etcd without a quorum
 	for _, file := range append([]string{"testdata/book-claims.md"}, chapters...) {
 		plane.await("kubectl delete deployment/shop configmap/prices --ignore-not-found")
 		t.Run(filepath.Base(file), func(t *testing.T) { followOnUpstream(t, plane, file) })

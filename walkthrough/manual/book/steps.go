@@ -1,7 +1,7 @@
 // Package book reads the experiments in the chapters of walkthrough/book, for the programs that run and display them.
 //
 //   - A console block has commands after "$ ", each followed by its output. A command continues on the next line after
-//     a backslash, or while a single quote is open.
+//     a backslash, or while a quote is open.
 //   - A sql block has one query, and the text block after it has the result. The query reads .kuberow/cluster.db,
 //     unless its first line is "-- in FILE".
 //   - <!-- do: ACTION --> stands for something that the prose asks of the reader, such as restarting a server.
@@ -21,6 +21,7 @@ import (
 const Dir = "walkthrough/book"
 
 // The last chapter is a mystery. Its database is built in, because staging the crime would give it away.
+// Its name stays when chapters are added, because teachers' schedules refer to it.
 const (
 	Mystery         = "9-mystery"
 	MysteryDatabase = "mystery.db" // the topic of kuberow docs
@@ -105,7 +106,8 @@ func Commands(block string) (steps []Step) {
 		}
 		last := &steps[len(steps)-1]
 		last.Offset = offset
-		continues = strings.HasSuffix(text, `\`) || strings.Count(last.Text, "'")%2 == 1
+		continues = strings.HasSuffix(text, `\`) || strings.Count(last.Text, "'")%2 == 1 ||
+			strings.Count(last.Text, `"`)%2 == 1
 	}
 	return steps
 }
