@@ -130,8 +130,7 @@ func (a *attempt) refusal(err error) (*sqlstore.Outcome, error) {
 	if later(err) {
 		return nil, err
 	}
-	a.server.recordProposal(&a.Proposal, a.subresource, err)
-	return &sqlstore.Outcome{ID: a.ID, Key: a.Key, Refusal: reasonOf(err)}, nil
+	return &sqlstore.Outcome{ID: a.ID, Key: a.Key, Refusal: a.server.recordProposal(&a.Proposal, a.subresource, err)}, nil
 }
 
 // refuse finishes all rows that are left. It uses one transaction, so that none is applied after a crash.

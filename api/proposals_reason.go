@@ -14,16 +14,15 @@ var undecodable = regexp.MustCompile(`^\S+ in version "[^"]*" cannot be handled 
 // numberForBool matches the result of writing true or false, which are 1 and 0 in SQLite.
 var numberForBool = regexp.MustCompile(`^json: cannot unmarshal number into .* of type bool$`)
 
-// reasonOf returns the text for proposal.error.
-func reasonOf(err error) string {
-	reason := withoutObject(err)
+// hintFor returns the advice that follows the reason in proposal.error, if there is any.
+func hintFor(reason string) string {
 	switch {
 	case numberForBool.MatchString(reason):
-		return reason + "; hint: write json('true') or json('false')"
+		return "; hint: write json('true') or json('false')"
 	case strings.HasPrefix(reason, "illegal base64 data"):
-		return reason + "; hint: a Secret's data is base64, and its stringData takes plain text"
+		return "; hint: a Secret's data is base64, and its stringData takes plain text"
 	}
-	return reason
+	return ""
 }
 
 // withoutObject keeps only the reason of a decoding error, which the API reports last, and for a patch only after the

@@ -64,9 +64,14 @@ func (t *serving) by(u user.Info) {
 	}
 }
 
-func (t *serving) refused(message string) {
-	if t != nil {
-		t.told.Refusal = message
+func (t *serving) refused(name, message string) {
+	if t == nil || message == "" {
+		return
+	}
+	t.told.Refusal = message
+	if !t.named {
+		t.told.Object += "/" + name
+		t.named = true
 	}
 }
 

@@ -78,14 +78,17 @@ func runSQL(c *cobra.Command, s *sqlshell.Shell, setup, queries []string) error 
 		}
 	}
 	if len(queries) > 0 {
-		return nil
+		return s.CheckCommitted(ctx)
 	}
 	if term.IsTerminal(int(os.Stdin.Fd())) { // Ctrl-C cancels the command's context, but must not exit the shell
 		var stop context.CancelFunc
 		ctx, stop = signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM, syscall.SIGHUP)
 		defer stop()
 	}
-	return s.Talk(ctx, os.Stdin)
+	if err := s.Talk(ctx, os.Stdin); err != nil {
+		return err
+	}
+	return s.CheckCommitted(ctx)
 }
 
 // SQLite3 is the command that runs when the binary is named sqlite3.

@@ -10,7 +10,7 @@ const erased = `value = iif(value IS NULL, NULL, '"erased"'), patch = iif(patch 
 
 // eraseSecret is for one finished proposal. The kind identifies a Secret whose key is mistyped, or was never filled in.
 const eraseSecret = `UPDATE proposal SET ` + erased + ` WHERE id = ? AND (key GLOB '/registry/secrets/*'
-	OR iif(json_valid(coalesce(value, patch)), coalesce(value, patch) ->> '$.kind' = 'Secret', false))`
+	OR iif(json_valid(coalesce(value, patch)), coalesce(value, patch) ->> '$.kind' LIKE 'Secret', false))`
 
 // compactProposals bounds what finished proposals occupy.
 const compactProposals = `

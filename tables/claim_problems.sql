@@ -3,7 +3,7 @@
 -- view: claim_problems
 
 -- volume_obstacles: one row per claim and volume that an administrator has prepared, with why the two do not bind.
--- It has the claims that are pending, and those that got a provisioned volume.
+-- It has the claims that are pending, and those that got a provisioned volume. One that names a volume has only that.
 CREATE VIEW volume_obstacles AS
 SELECT c.namespace, -- the claim's namespace
   c.name AS claim, -- the claim's name
@@ -31,12 +31,14 @@ SELECT c.namespace, -- the claim's namespace
   v.created, -- when the volume was created
   v.key AS volume_key, -- the volume's key
   c.key -- the claim's key
-FROM all_objects AS c CROSS JOIN json_each((
-    SELECT json_group_array(key) FROM all_objects
-    WHERE key GLOB '/registry/persistentvolumes/*' AND json NOT GLOB '*pv.kubernetes.io/provisioned-by*')) AS prepared
+FROM all_objects AS c CROSS JOIN json_each(iif(
+    c.json ->> '$.status.phase' = 'Pending' AND c.json ->> '$.spec.volumeName' IS NOT NULL,
+    json_array('/registry/persistentvolumes/' || (c.json ->> '$.spec.volumeName')),
+    (SELECT json_group_array(key) FROM all_objects
+      WHERE key GLOB '/registry/persistentvolumes/*' AND json NOT GLOB '*pv.kubernetes.io/provisioned-by*'))) AS prepared
   CROSS JOIN all_objects AS v ON v.key = prepared.value
-WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND iif(c.json ->> '$.status.phase' = 'Pending',
-  coalesce(c.json ->> '$.spec.volumeName', v.name) = v.name, c.json GLOB '*/storage-provisioner*');
+WHERE c.key GLOB '/registry/persistentvolumeclaims/*'
+  AND (c.json ->> '$.status.phase' = 'Pending' OR c.json GLOB '*/storage-provisioner*');
 
 -- claim_problems: one row per claim that gets no volume or the wrong one, and per pod whose claim is missing.
 CREATE VIEW claim_problems AS
@@ -62,7 +64,9 @@ UNION ALL
 SELECT 'no-volume' AS rule, c.key, 'Pending' AS symptom,
   CASE
     WHEN c.json ->> '$.spec.volumeName' IS NOT NULL THEN printf(
-      'The claim names persistentvolume/%s, which does not exist or does not fit.', c.json ->> '$.spec.volumeName')
+      'The claim names persistentvolume/%s, which %s.', c.json ->> '$.spec.volumeName',
+      iif('/registry/persistentvolumes/' || (c.json ->> '$.spec.volumeName') IN (SELECT key FROM live),
+        'cannot be bound to it', 'does not exist'))
     WHEN class.value = '' THEN 'No volume fits the claim, and it has no storage class that could create one.'
     WHEN s.value IS NULL
       THEN printf('No volume fits the claim, and there is no storageclass/%s to create one.', class.value)

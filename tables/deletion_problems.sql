@@ -32,7 +32,8 @@ SELECT 'finalizer' AS rule, d.key, 'Terminating' AS symptom,
   printf('kubectl get %s %s -o yaml', lower(kind), name) AS command
 FROM deleting_objects AS d, json_each(d.json, '$.metadata.finalizers') AS f,
   json_each(json_array(iif(f.value = 'kubernetes.io/pvc-protection', (
-    SELECT pod.name FROM all_objects AS pod
+    SELECT pod.name || iif(pod.json ->> '$.status.phase' IN ('Succeeded', 'Failed'), ', which has finished,', '')
+    FROM all_objects AS pod
     WHERE {{within pod.key; pods; d.namespace}} AND instr(pod.json, '"claimName":' || json_quote(d.name))
       AND pod.json ->> '$.metadata.deletionTimestamp' IS NULL
     ORDER BY pod.json ->> '$.spec.nodeName' IS NULL), NULL))) AS user

@@ -26,8 +26,8 @@ WHERE 0;
 CREATE VIEW object_problems AS
 SELECT kind, namespace, name, rule, symptom, cause,
   NOT instr(cause, ' likely ') AS certain, -- 1 if the rows prove the cause
-  command || iif(namespace IN ('', 'default') OR instr(command, ' -n ') OR instr(command, ' --all-namespaces'),
-    '', ' -n ' || namespace)
+  command || iif(namespace IN ('', 'default') OR instr(command, ' -n ') OR instr(command, ' --all-namespaces')
+    OR command GLOB 'kuberow sql *', '', ' -n ' || namespace)
     AS command, -- a command that shows more
   iif(suspects GLOB '{"inputs":1*', NULL, suspects)
     AS suspects, -- the fields that the problem depends on, as JSON that maps keys to paths; NULL for pod_inputs

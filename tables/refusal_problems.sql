@@ -1,8 +1,9 @@
--- The rule for a controller or operator whose writes the API server keeps refusing.
+-- Rules for writes that the API server has refused.
 --
 -- view: refusal_problems
 
--- refusal_problems: one row per write that a controller has retried in vain for ten seconds, and is still retrying.
+-- refusal_problems: one row per write that a controller has retried in vain for ten seconds, and per pod that a drain
+-- could not evict.
 CREATE VIEW refusal_problems AS
 SELECT * FROM problem_columns
 
@@ -10,8 +11,9 @@ UNION ALL
 SELECT 'refused' AS rule, subject.key, 'a controller''s write is refused' AS symptom,
   printf('%s keeps trying to %s %s, and is refused. The API server reports: %s',
     iif(r.user GLOB 'system:node:*' OR r.agent GLOB '*/*' OR r.agent = '', r.user, r.agent), r.verb,
-    iif(subject.key <> r.key, o.object, iif(instr(r.resource, '/'),
-      'its ' || substr(r.resource, instr(r.resource, '/') + 1), 'it')), r.message) AS cause,
+    iif(subject.key <> r.key, o.object, iif(instr(r.resource, '/'), 'the ' || {{after r.resource; /}} || ' of ', '')
+      || iif(subject.resource = 'pods', 'a pod', 'it')),
+    {{rest {{rest r.message; '" is forbidden: '}}; '" is invalid: '}}) AS cause,
   json_set('{}', {{identity 'user', r.user, 'verb', r.verb, 'resource', r.resource}}) AS suspects,
   'kuberow sql "SELECT * FROM open_refusals"' AS command
 FROM refused_write AS r CROSS JOIN open_refusals AS o ON o.id = r.id
@@ -34,4 +36,17 @@ WHERE r.command = '' AND r.impersonator = ''
   -- workload_problems explains these, and request_problems those that a recorded request was denied.
   AND NOT (r.verb = 'create' AND r.user GLOB 'system:*kube-*controller*'
     AND r.resource IN ('pods', 'jobs', 'replicasets', 'persistentvolumeclaims'))
-  AND NOT (r.code = 403 AND r.user GLOB 'system:serviceaccount:*' AND r.user IN (SELECT user FROM api_request WHERE denied));
+  AND NOT (r.code = 403 AND r.user GLOB 'system:serviceaccount:*' AND r.user IN (SELECT user FROM api_request WHERE denied))
+
+UNION ALL
+-- A person's drain gives up at once. scaling_problems explains a budget that has no room, which is a 429.
+SELECT 'eviction-refused' AS rule, r.key, 'blocks the drain of a node' AS symptom,
+  printf('The last eviction from the cordoned node/%s was refused. The API server reports: %s', node.name,
+    {{rest r.message; '" is forbidden: '}}) AS cause,
+  json_set('{}', {{identity 'node', node.name}}) AS suspects,
+  'kuberow sql "SELECT * FROM open_refusals"' AS command
+FROM (SELECT key, code, message, max(at) FROM refused_write WHERE resource = 'pods/eviction' GROUP BY key) AS r
+  CROSS JOIN all_objects AS pod ON pod.key = r.key
+  CROSS JOIN all_objects AS node ON node.key = '/registry/minions/' || (pod.json ->> '$.spec.nodeName')
+WHERE r.code NOT IN (404, 409, 429) AND node.json ->> '$.spec.unschedulable'
+  AND pod.json ->> '$.metadata.deletionTimestamp' IS NULL;

@@ -103,11 +103,10 @@ func (r *REST) serve(w http.ResponseWriter, req *http.Request) error {
 			return err
 		}
 	}
-	err = c.dispatch()
-	if receipt, ok := ctx.Value(receiptKey{}).(*Receipt); err != nil && ok {
-		receipt.failed = c.op
+	if receipt, ok := ctx.Value(receiptKey{}).(*Receipt); ok {
+		receipt.op = c.op
 	}
-	return err
+	return c.dispatch()
 }
 
 // sender reads who asks from the request.

@@ -104,7 +104,7 @@ type Receipt struct {
 	revision, origin int64
 	name             string
 
-	failed *op // the request's own, if it has failed; only its goroutine uses this
+	op *op // the request's own, once it has reached the pipeline; only its goroutine uses this
 }
 
 type receiptKey struct{}

@@ -25,7 +25,7 @@ import (
 
 // Refused describes an HTTP request that failed, in the pipeline or before it. It returns nil for a dry run.
 func (r *REST) Refused(req *http.Request, info *request.RequestInfo, receipt *Receipt) *refusals.Write {
-	o := receipt.failed
+	o := receipt.op
 	if req.URL.Query().Has("dryRun") || o == nil && deletesAsDryRun(req) {
 		return nil
 	}

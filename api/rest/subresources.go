@@ -61,6 +61,7 @@ func (c *call) serveCreateFunc() error {
 		if s.Code == 0 {
 			s.Code = http.StatusCreated
 		}
+		wire.NoteStatus(c.Ctx, s) // an eviction can fail in this way
 		return c.response().Status(int(s.Code), s)
 	}
 	return c.response().Unstored(http.StatusCreated, out)

@@ -17,6 +17,7 @@ type version struct {
 	Key, Change   string
 	IsLost        bool `db:"is_lost"` // what came before it was compacted, or never imported
 	ByController  bool `db:"by_controller"`
+	ByPerson      bool `db:"by_person"`
 	Before, After []byte
 
 	object      any
@@ -35,7 +36,7 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 	err := r.query(ctx, &versions, `
 		SELECT kv.id, h.revision, coalesce(q.origin, 0) AS command, kv.key, change,
 			change = 'imported' OR kv.prev_id > 0 AND prev.id IS NULL AS is_lost,
-			printf('%s', q.user) GLOB 'system:*controller*' AS by_controller,
+			printf('%s', q.user) GLOB 'system:*controller*' AS by_controller, printf('%s', q.command) <> '' AS by_person,
 			CAST(prev.value AS BLOB) AS "before", CAST(kv.value AS BLOB) AS "after"
 		FROM kv CROSS JOIN history AS h USING (id) LEFT JOIN kv AS prev ON prev.id = kv.prev_id
 			LEFT JOIN request AS q ON q.id = kv.request_id
@@ -47,7 +48,7 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 		v.object = fielddiff.Decode(v.After)
 		v.differences = slices.DeleteFunc(differences(fielddiff.Decode(v.Before), v.object, innermost), shortensGrace)
 		if v.Change == "updated" && !v.IsLost && slices.ContainsFunc(v.differences, isBinding) {
-			v.differences = nil
+			v.differences = slices.DeleteFunc(v.differences, func(d difference) bool { return !v.ByPerson || !isBinding(d) })
 		}
 		switch {
 		case v.Change == "deleted":
@@ -61,7 +62,8 @@ func (r *reader) versionsOf(ctx context.Context, key string) ([]*version, error)
 	return versions, err
 }
 
-// isBinding recognizes the scheduler's write, which is a step of every pod's start and not an edit.
+// isBinding recognizes the scheduler's write, which is a step of every pod's start and not an edit. A person's
+// binding is one only for a problem that suspects the field itself.
 func isBinding(d difference) bool { return d.field == "spec.nodeName" && d.was == nil }
 
 // shortensGrace recognizes a repeated deletion, such as the kubelet's. Only the first one is the request.
@@ -118,7 +120,8 @@ func (q *inquiry) addCandidates(byID map[int64]*candidate, s suspect, versions [
 		c := cmp.Or(byID[v.ID], &candidate{version: v})
 		before := c.weight
 		for _, d := range v.differences {
-			if path.overlaps(d.path) && q.matters(s, v, d) {
+			isStep := v.Change == "updated" && isBinding(d) && !strings.HasSuffix(s.Path, ".nodeName")
+			if path.overlaps(d.path) && !isStep && q.matters(s, v, d) {
 				c.paths = append(c.paths, d.path)
 				c.weight = max(c.weight, q.weigh(d))
 			}

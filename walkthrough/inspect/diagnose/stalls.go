@@ -37,6 +37,10 @@ type controlled struct {
 		Schedule, TimeZone, ConcurrencyPolicy string
 		ScaleTargetRef                        struct{ Kind, Name string }
 		Resources                             corev1.VolumeResourceRequirements
+		UpdateStrategy                        struct {
+			Type          string
+			RollingUpdate struct{ Partition int }
+		}
 	}
 	Status struct {
 		Phase            string
@@ -44,6 +48,9 @@ type controlled struct {
 		Capacity         corev1.ResourceList
 		LastScheduleTime metav1.Time
 		Active           json.RawMessage // a CronJob's list of Jobs, which is absent if empty
+
+		Replicas, UpdatedReplicas                      int // of a StatefulSet
+		CurrentNumberScheduled, UpdatedNumberScheduled int // of a DaemonSet
 	}
 
 	symptom Symptom
@@ -199,6 +206,22 @@ func (o *controlled) stallInState() stall {
 		return stall{cause: "It is suspended (spec.suspend).", isIntended: true}
 	case o.Spec.Paused:
 		return stall{cause: "It is paused (spec.paused).", isIntended: true}
+	}
+	return o.heldUpdate()
+}
+
+// heldUpdate returns the stall of a StatefulSet or DaemonSet whose strategy leaves pods on an old template.
+func (o *controlled) heldUpdate() stall {
+	strategy := o.Spec.UpdateStrategy
+	outdated := o.Status.Replicas - o.Status.UpdatedReplicas + o.Status.CurrentNumberScheduled - o.Status.UpdatedNumberScheduled
+	switch {
+	case outdated <= 0:
+	case strategy.Type == "OnDelete":
+		return stall{cause: "Its pods keep an old template until they are deleted (spec.updateStrategy.type).", isIntended: true}
+	case strategy.RollingUpdate.Partition > 0:
+		return stall{isIntended: true, cause: fmt.Sprintf(
+			"Its pods below the ordinal %d keep an old template (spec.updateStrategy.rollingUpdate.partition).",
+			strategy.RollingUpdate.Partition)}
 	}
 	return stall{}
 }

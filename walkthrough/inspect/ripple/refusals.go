@@ -1,6 +1,7 @@
 package ripple
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -59,10 +60,11 @@ func RefusedAfter(ctx context.Context, db sqlx.QueryerContext, origin int64) ([]
 		ORDER BY after_revision DESC, at DESC, id DESC LIMIT 1)`, origin)
 }
 
-// RefusalsAbout returns the open refusals of writes to an object, and of the objects that it was to own.
+// RefusalsAbout returns the open refusals of writes to an object, to those that it owns, and to those that either was to own.
 func RefusalsAbout(ctx context.Context, db sqlx.QueryerContext, key string) ([]Refusal, error) {
-	return readRefusals(ctx, db,
-		`(r.key = ?1 OR r.owner_uid = (SELECT uid FROM live WHERE key = ?1 AND uid <> '')) AND open`, key)
+	const family = `(SELECT ?1 UNION ALL SELECT owner.key FROM live JOIN owner USING (uid) WHERE live.key = ?1)`
+	return readRefusals(ctx, db, `(r.key IN `+family+`
+		OR r.owner_uid IN (SELECT uid FROM live WHERE key IN `+family+` AND uid <> '')) AND open`, key)
 }
 
 // refused returns a clause about the refusals that stopped a ripple, or delayed it by more than a second.
@@ -86,7 +88,7 @@ func (f *Refusal) Clause(quote int) string {
 	if part != "" {
 		object = "the " + part + " of " + object
 	}
-	clause := fmt.Sprintf("the API server refused to let %s %s %s", f.Writer(), f.Verb, object)
+	clause := fmt.Sprintf("the API server refused to let %s %s %s", cmp.Or(f.Writer(), f.User), f.Verb, object)
 	if f.Count > 1 {
 		clause += fmt.Sprintf(", %d times", f.Count)
 	}

@@ -19,6 +19,7 @@ import (
 
 // Talk runs the statements that it reads from in, until the end of input or .quit. It prints errors and continues.
 // If in is not a terminal, the last statement needs no semicolon, and Talk returns an error if any statement failed.
+// It then stops at an error in a transaction, because nobody can decide whether the rest should still be committed.
 // On a terminal, Ctrl-C interrupts only the current statement, so it should not also cancel ctx.
 func (s *Shell) Talk(ctx context.Context, in *os.File) error {
 	if term.IsTerminal(int(in.Fd())) {
@@ -32,9 +33,15 @@ func (s *Shell) Talk(ctx context.Context, in *os.File) error {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}
+		hadWrites := len(s.file.proposals) > 0
 		if err := s.Run(ctx, text); err != nil {
 			if s.Bail || ctx.Err() != nil {
 				return err
+			}
+			// An error can also end its transaction, and a refusal comes after the end.
+			if s.inTransaction(ctx) || hadWrites && !errors.Is(err, errRefused) {
+				s.rollBack(ctx)
+				return fmt.Errorf("%w; the transaction was rolled back, and the later lines did not run", err)
 			}
 			fmt.Fprintln(s.Stderr, "Error:", escape(err.Error()))
 			failed = errors.New("one or more statements failed")

@@ -21,6 +21,8 @@ import (
 // proposalTimeout is how long the shell waits for a running server that finishes no proposal.
 const proposalTimeout = 30 * time.Second
 
+var errRefused = errors.New("the server refused")
+
 // changesRows matches a statement that is meant to change rows, given that it is not a SELECT.
 var changesRows = regexp.MustCompile(`(?is)^(\s|--[^\n]*|/\*.*?\*/)*(INSERT|REPLACE|UPDATE|DELETE|WITH)\b`)
 
@@ -83,6 +85,14 @@ func (s *Shell) refuseDeletions(ctx context.Context, failed bool) error {
 		return fmt.Errorf("the transaction was rolled back, because its deletions could not be refused: %w", err)
 	}
 	return nil
+}
+
+// CheckCommitted returns an error if closing the shell would discard writes to objects.
+func (s *Shell) CheckCommitted(ctx context.Context) error {
+	if len(s.file.proposals) == 0 || !s.inTransaction(ctx) {
+		return nil
+	}
+	return errors.New("the transaction has no COMMIT, so its writes were discarded")
 }
 
 // rollBack ends the open transaction, if there is one.
@@ -150,7 +160,7 @@ func (s *Shell) reportProposals(ctx context.Context) error {
 		fmt.Fprintln(s.Stderr, "Pending proposals are applied once a server is running.")
 	}
 	if refused := count[sqlstore.ProposalRefused]; refused > 0 {
-		return errors.Join(fmt.Errorf("the server refused %d of %d writes", refused, len(outcomes)), waitErr)
+		return errors.Join(fmt.Errorf("%w %d of %d writes", errRefused, refused, len(outcomes)), waitErr)
 	}
 	return waitErr
 }
