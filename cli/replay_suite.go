@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -56,7 +57,7 @@ func (s *replaySuite) run(c *cobra.Command, args []string) error {
 		}
 	}
 	began := time.Now()
-	entries := suiteEntries(args)
+	entries := suiteEntries(args, c.ErrOrStderr())
 	alone := len(args) == 1 && entries[0].path == args[0]
 	var group errgroup.Group
 	group.SetLimit(s.parallel)
@@ -150,7 +151,8 @@ func (s *replaySuite) runEntry(c *cobra.Command, e *suiteEntry, alone bool) {
 }
 
 func (e *suiteEntry) junitCase() junit.Case {
-	c := junit.Case{Name: filepath.ToSlash(e.path), Class: "replay", Time: junit.Seconds(e.took)}
+	path := filepath.ToSlash(e.path)
+	c := junit.Case{Name: path, File: path, Class: "replay", Time: junit.Seconds(e.took)}
 	switch {
 	case e.err != nil:
 		c.Error = &junit.Message{Summary: "the recording could not be replayed", Details: e.output.String() + e.err.Error()}
@@ -162,8 +164,9 @@ func (e *suiteEntry) junitCase() junit.Case {
 	return c
 }
 
-// suiteEntries lists each recording once, so that two updates never race for a file.
-func suiteEntries(args []string) (entries []*suiteEntry) {
+// suiteEntries lists each recording once, so that two updates never race for a file. It prints what it skips
+// although the user may have meant it.
+func suiteEntries(args []string, notices io.Writer) (entries []*suiteEntry) {
 	add := func(path string, err error) {
 		isListed := func(e *suiteEntry) bool { return filepath.Clean(e.path) == filepath.Clean(path) }
 		if !slices.ContainsFunc(entries, isListed) {
@@ -171,7 +174,7 @@ func suiteEntries(args []string) (entries []*suiteEntry) {
 		}
 	}
 	for _, arg := range args {
-		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+		if !isDirectory(arg) {
 			add(arg, nil)
 			continue
 		}
@@ -179,11 +182,15 @@ func suiteEntries(args []string) (entries []*suiteEntry) {
 		_ = fs.WalkDir(os.DirFS(arg), ".", func(name string, d fs.DirEntry, err error) error { // errors become entries
 			path := filepath.Join(arg, name)
 			switch {
-			case name != "." && d.IsDir() && strings.HasPrefix(d.Name(), "."):
+			case name != "." && d.IsDir() && (d.Name()[0] == '.' || slices.Contains(dependencyFolders, d.Name())):
 				return fs.SkipDir
-			case err != nil || !d.IsDir() && isRecording(path):
+			case err != nil || !d.IsDir() && hasLine(path, recordingLine()):
 				found = true
 				add(path, err)
+			case d.Type() == fs.ModeSymlink && isDirectory(path):
+				fmt.Fprintf(notices, "Skipped %s, which is a link to a directory; name it to run it.\n", screen.Plain(path))
+			case !d.IsDir() && hasLine(path, unmarkedCommand()):
+				fmt.Fprintf(notices, "Skipped %s, which has no line that starts with \"$ \".\n", screen.Plain(path))
 			}
 			return nil
 		})
@@ -194,11 +201,22 @@ func suiteEntries(args []string) (entries []*suiteEntry) {
 	return entries
 }
 
-var recordingLine = lazyregexp.New(`(?m)^([$!] |# kuberow recording)`)
+// dependencyFolders hold other people's files, whose commands must not run.
+var dependencyFolders = []string{"node_modules", "vendor"}
 
-// isRecording skips the original that a conversion keeps, which has another extension, and a chart's notes, which
+func isDirectory(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+var (
+	recordingLine   = lazyregexp.New(`(?m)^([$!] |# kuberow recording)`)
+	unmarkedCommand = lazyregexp.New(`(?m)^\$?(kubectl|helm) `)
+)
+
+// hasLine skips the original that a conversion keeps, which has another extension, and a chart's notes, which
 // often show commands. A file that cannot be read counts, so that its replay reports why.
-func isRecording(path string) bool {
+func hasLine(path string, line *regexp.Regexp) bool {
 	name := filepath.Base(path)
 	if filepath.Ext(name) != ".txt" || name == "NOTES.txt" || name[0] == '.' {
 		return false
@@ -207,9 +225,9 @@ func isRecording(path string) bool {
 		return err != nil
 	}
 	raw, err := os.ReadFile(path)
-	if err != nil || recordingLine().Match(raw) {
+	if err != nil || line.Match(raw) {
 		return true
 	}
 	text, _ := textfile.Decode(path, raw) // it may be in UTF-16; otherwise, it is no recording
-	return recordingLine().Match(text)
+	return line.Match(text)
 }

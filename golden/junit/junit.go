@@ -20,6 +20,7 @@ const header = `<testsuites name="kuberow `
 type Case struct {
 	Name    string   `xml:"name,attr"`
 	Class   string   `xml:"classname,attr"`
+	File    string   `xml:"file,attr,omitempty"`
 	Time    Seconds  `xml:"time,attr"`
 	Failure *Message `xml:"failure"`
 	Error   *Message `xml:"error"`
