@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
@@ -29,7 +30,9 @@ type Replay struct {
 	// Confirm, if set, is asked before Update repeats commands that never contacted their cluster.
 	Confirm func(question string) bool
 
-	newCluster func(context.Context) (*cluster, error) // for tests
+	// For tests
+	newCluster       func(context.Context) (*cluster, error)
+	divergedPatience time.Duration
 }
 
 // File replays or updates a recording. If same is false without an error, it has printed the differences.
@@ -75,7 +78,7 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 	if s.ended.IsZero() || ctx.Err() != nil {
 		return false, err
 	}
-	if errors.Is(err, errCannotRun) {
+	if errors.Is(err, errCannotRun) && !s.unfinished {
 		s.noteChangedRules("", err)
 		s.printStandIns()
 		return false, err

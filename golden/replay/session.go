@@ -38,6 +38,7 @@ type session struct {
 	cleanup      *cleanupWatch   // of that command
 	contacted    bool            // a command has sent a request
 	retried      bool            // a "!" line that may change its shell has failed
+	unfinished   bool            // replay gave up waiting for a "$" command, whose requests so far are still compared
 	newFailures  []*commandError // of commands that have no recorded result yet
 	ended        time.Time
 }
@@ -130,6 +131,8 @@ func (s *session) runStep(ctx context.Context, step *recording.Step) error {
 	if step.Setup {
 		return s.runSetup(ctx, step, waits)
 	}
+	ctx, releaseCompared := s.stopIfDiverged(ctx)
+	defer releaseCompared()
 	return s.runCompared(ctx, step, waits)
 }
 
@@ -145,6 +148,10 @@ func (s *session) runCompared(ctx context.Context, step *recording.Step, waits *
 		s.adviseOnHome(step)
 	}
 	endedShell := errors.Is(err, errShellEnded)
+	if s.unfinished = isUnfinished(err); s.unfinished {
+		err = errors.Join(err, s.learnTemplateHashes(ctx))
+		s.run.End(output, step.Exit())
+	}
 	if err != nil && !endedShell {
 		return s.cannotRun(ctx, step, output, err)
 	}
@@ -204,6 +211,8 @@ func (s *session) cannotRun(ctx context.Context, step *recording.Step, output st
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		err = fmt.Errorf("it did not exit within %s:\n%s%s", patienceOfStep, output, s.explainWait(ctx))
+	case errors.Is(err, errDiverged):
+		err = fmt.Errorf("%w:\n%s%s", err, output, s.explainWait(context.WithoutCancel(ctx)))
 	case errors.Is(err, errSyntax), errors.Is(err, errShellEnded):
 		err = fmt.Errorf("%w:\n%s%s", err, output, s.explainCommand(step))
 	}

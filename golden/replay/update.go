@@ -56,6 +56,13 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 			}
 		}
 	}
+	rejected, err := f.CheckRejections(first.run)
+	if err != nil {
+		return err
+	}
+	for _, write := range rejected {
+		fmt.Fprintf(p.Out, "Recording a rejected write: %s\n", write)
+	}
 	merged, runs, err := p.learn(ctx, d, first)
 	if err != nil {
 		return err

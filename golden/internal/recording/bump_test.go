@@ -15,7 +15,7 @@ func TestGuidesRulesIgnoreOnlyHarmlessLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	recipe := strings.Join(regexp.MustCompile(`(?m)^ignore field .*\n`).FindAllString(string(guide), -1), "")
+	recipe := strings.Join(regexp.MustCompile(`(?m)^ignore value .*\n`).FindAllString(string(guide), -1), "")
 	const (
 		set      = "/apis/apps/v1/namespaces/default/statefulsets"
 		template = `{"spec":{"template":{"metadata":{"labels":LABELS}}}}`
@@ -34,8 +34,11 @@ func TestGuidesRulesIgnoreOnlyHarmlessLabels(t *testing.T) {
 		send := func(labels string) string {
 			return "POST " + c.path + " 201 " + strings.Replace(c.body, "LABELS", labels, 1)
 		}
-		f := record(t, recipe+"$ client", send(`{"app":"a"}`))
 		for _, label := range []string{"helm.sh/chart", "app.kubernetes.io/version"} {
+			f := record(t, recipe+"$ client", send(`{"app":"a","`+label+`":"0"}`))
+			if len(f.Compare(play(t, send(`{"app":"a"}`)))) == 0 {
+				t.Errorf("%s passes without %s", c.body, label)
+			}
 			script := send(`{"app":"a","` + label + `":"1"}`)
 			if passes := len(f.Compare(play(t, script))) == 0; passes != c.harmless {
 				t.Errorf("%s: passes is %t", script, passes)

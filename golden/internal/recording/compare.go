@@ -29,6 +29,9 @@ func (f *File) BackgroundState(run *Run) (expected, complete bool) {
 	return len(want) > 0, len(c.report) == 0
 }
 
+// HasNewWrite reports whether the current command has sent a write that equals none of its recorded ones.
+func (f *File) HasNewWrite(run *Run) bool { return f.compare(run.results(f)).newWrite }
+
 type comparison struct {
 	file     *File
 	bindings varying.Bindings
@@ -37,6 +40,7 @@ type comparison struct {
 	command  string // that is being compared
 
 	newMethod bool // a write has another method than the recorded one
+	newWrite  bool // see HasNewWrite
 }
 
 func (f *File) compare(results []*result) *comparison {
@@ -46,8 +50,9 @@ func (f *File) compare(results []*result) *comparison {
 		want := f.expected(step)
 		got := results[i]
 		c.command = step.Title()
+		c.newWrite = false
 		c.requests(step, want.requests, got.requests)
-		c.add(step.Line, "output", single(diffOutput(want, got, c.bindings)...))
+		c.add(step.Line, "output", diffOutput(want, got, c.bindings))
 		if got.exit != want.exit {
 			title := fmt.Sprintf("%s exited with status %d instead of %d", step.Title(), got.exit, want.exit)
 			failures = append(failures, difference{line: step.Line, title: title, changes: single(got.printed...)})
@@ -74,6 +79,7 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 			}
 		}
 	}
+	c.newWrite = slices.ContainsFunc(got, func(g *request) bool { return c.recorded[g] == nil && g.isWrite() && !g.background })
 	changed := map[*request]bool{}
 	for _, identify := range []func(*request) string{(*request).title, (*request).object, (*request).class} {
 		for _, w := range want {

@@ -222,7 +222,7 @@ func outputLines(l line) []string {
 }
 
 // diffOutput allows a client that polls to print the same line for each attempt.
-func diffOutput(want, got *result, b varying.Bindings) []string {
+func diffOutput(want, got *result, b varying.Bindings) []change {
 	diff := diffPrinted(want.output, got.output, want.anyOrder, b)
 	if len(diff) == 0 || !got.polled {
 		return diff
@@ -237,7 +237,13 @@ func diffOutput(want, got *result, b varying.Bindings) []string {
 }
 
 // diffPrinted lets an optional line occur any number of times between its neighbors.
-func diffPrinted(recorded, lines []line, anyOrder bool, b varying.Bindings) (diff []string) {
+func diffPrinted(recorded, lines []line, anyOrder bool, b varying.Bindings) (diff []change) {
+	number := 0 // of the latest recorded line, which a new one follows
+	add := func(lines ...string) {
+		if len(lines) > 0 {
+			diff = append(diff, change{lines: lines, line: number})
+		}
+	}
 	required := withoutLines(recorded, func(l line) bool { return l.optional })
 	var allowed []line
 	if anyOrder {
@@ -248,9 +254,9 @@ func diffPrinted(recorded, lines []line, anyOrder bool, b varying.Bindings) (dif
 	skipTo := func(end int) {
 		for ; next < end; next++ {
 			if !slices.ContainsFunc(allowed, func(w line) bool { return holds(w, lines[next]) }) {
-				diff = append(diff, added+lines[next].marked("|"))
+				add(added + lines[next].marked("|"))
 				if lines[next].besideWarning {
-					diff = append(diff, besideWarningNote)
+					add(besideWarningNote)
 				}
 			}
 		}
@@ -265,12 +271,14 @@ func diffPrinted(recorded, lines []line, anyOrder bool, b varying.Bindings) (dif
 		if j := partners[i]; j >= 0 {
 			skipTo(j)
 			next++
-			diff = append(diff, diffLine(w, lines[j], b, outputLines)...)
+			number = w.number
+			add(diffLine(w, lines[j], b, outputLines)...)
 			if !anyOrder {
 				allowed = nil
 			}
 		} else {
-			diff = append(diff, prefixed(removed, outputLines(w))...)
+			number = w.number
+			add(prefixed(removed, outputLines(w))...)
 		}
 		i++
 	}

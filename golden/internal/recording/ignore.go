@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
 )
 
@@ -34,7 +35,7 @@ func parseRule(text string) (r rule, err error) {
 	switch {
 	case kind == "request" || kind == "response":
 		r.route, err = compileRoute(args)
-	case kind == "field" && field != "" && !strings.Contains(field, " "):
+	case (kind == "field" || kind == "value") && field != "" && !strings.Contains(field, " "):
 		r.subject, err = compileGlob(dotted(field), `(\..*)?`)
 		if err == nil && scoped {
 			r.route, err = compileRoute(route)
@@ -46,7 +47,7 @@ func parseRule(text string) (r rule, err error) {
 	case kind == "output" || kind == "order" && args == "":
 	default:
 		err = errors.New(`expected "request METHOD PATH", "response METHOD PATH", "field FIELD [in METHOD PATH]", ` +
-			`"output [LINE]", "order" or "from FILE" after "ignore"`)
+			`"value FIELD [in METHOD PATH]", "output [LINE]", "order" or "from FILE" after "ignore"`)
 	}
 	return r, err
 }
@@ -102,6 +103,8 @@ func (all rules) apply(r result) *result {
 			q.sent[i].settings = withoutLines(l.settings, ignored)
 		}
 		q.answer = slices.DeleteFunc(slices.Clone(q.answer), ignored)
+		all.dropValues(route, q.sent)
+		all.dropValues(route, q.answer)
 		if all.match("response", route, "") {
 			q.answer = nil
 		}
@@ -110,6 +113,17 @@ func (all rules) apply(r result) *result {
 	}
 	r.requests = kept
 	return &r
+}
+
+// ignoredValue stands for the value of a field that only has to be there, in a run and in the file.
+const ignoredValue = "(ignored)"
+
+func (all rules) dropValues(route string, fields []line) {
+	for i, l := range fields {
+		if len(all) > 0 && l.text != varying.Optional && all.match("value", route, dotted(l.key)) {
+			fields[i] = line{key: l.key, text: ignoredValue, number: l.number, comments: l.comments, inherited: l.inherited}
+		}
+	}
 }
 
 // withoutLines copies the lines only if it drops any, because they may take hundreds of megabytes.

@@ -54,7 +54,7 @@ func TestReports(t *testing.T) {
 }
 
 func TestReportInColor(t *testing.T) {
-	const want = "$ client\n\x1b[1mf:1: output\x1b[0m\n\x1b[31m  - | a\x1b[0m\n\x1b[32m  + | b\x1b[0m\n"
+	const want = "$ client\n\x1b[1mf:2: output\x1b[0m\n\x1b[31m  - | a\x1b[0m\n\x1b[32m  + | b\x1b[0m\n"
 	if got := parse(t, "$ client\n| a").Compare(play(t, "print b")).Text("f", true); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
