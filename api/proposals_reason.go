@@ -28,5 +28,7 @@ func hintFor(reason string) string {
 // withoutObject keeps only the reason of a decoding error, which the API reports last, and for a patch only after the
 // whole patched object. The proposal's row already identifies the object.
 func withoutObject(err error) string {
-	return undecodable.ReplaceAllString(refusals.WithoutObject(new(rest.StatusOf(err))), "")
+	status := rest.StatusOf(err)
+	status.Message = err.Error() // with what an edit has wrapped around it
+	return undecodable.ReplaceAllString(refusals.WithoutObject(&status), "")
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/inspect/ripple"
@@ -18,7 +19,7 @@ func printRefusals(out io.Writer, refusals []ripple.Refusal, limit int) error {
 		}
 		paragraphs = append(paragraphs, refusals[i].Sentence())
 	}
-	for _, text := range paragraphs {
+	for _, text := range slices.Compact(paragraphs) { // two commands can meet one refusal
 		if _, err := fmt.Fprintf(out, "\n%s\n", screen.Wrap(text, "", screen.Of(out).Width)); err != nil {
 			return err
 		}

@@ -90,6 +90,19 @@ WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND c.json ->> '$.status.p
   AND {{complete 'PersistentVolume'; ''}}
 
 UNION ALL
+-- The scheduler annotates such a claim before it binds the pod, so it has not seen a pod that has a node all the same.
+SELECT 'unscheduled-claim' AS rule, c.key, 'Pending' AS symptom,
+  'Its storage class waits for the scheduler to choose a node, but its pod has one already (spec.nodeName).' AS cause,
+  json_set('{}', {{identity 'class', c.json ->> '$.spec.storageClassName'}}) AS suspects,
+  'kubectl describe persistentvolumeclaim ' || name AS command
+FROM all_objects AS c, {{lookup '/registry/storageclasses/' || (c.json ->> '$.spec.storageClassName')}} AS s
+WHERE c.key GLOB '/registry/persistentvolumeclaims/*' AND c.json ->> '$.status.phase' = 'Pending'
+  AND s.value GLOB '*"volumeBindingMode":"WaitForFirstConsumer"*' AND {{waited c.created}} > 10
+  AND c.json ->> '$.spec.volumeName' IS NULL AND c.json NOT GLOB '*volume.kubernetes.io/selected-node*'
+  AND EXISTS (SELECT * FROM live CROSS JOIN kv USING (id) WHERE {{within live.key; pods; c.namespace}}
+    AND instr(kv.value, '"claimName":' || json_quote(c.name)) AND kv.value ->> '$.spec.nodeName' IS NOT NULL)
+
+UNION ALL
 -- The claim has lost its volume, or has been handed to a provisioner that does not deliver.
 SELECT 'provisioning' AS rule, c.key, c.json ->> '$.status.phase' AS symptom,
   CASE

@@ -49,10 +49,12 @@ FROM (
   WHERE ready.value ->> '$.status' IS NOT 'True'
 
   UNION ALL
-  -- A pod's deletion needs its node, and that of a namespace needs that of its objects.
+  -- A pod's deletion needs its node, and that of a namespace or CRD needs that of its objects.
   SELECT d.key, 'Terminating', source.value, overdue_seconds
-  FROM deleting_objects AS d LEFT JOIN json_each(iif(kind = 'Namespace',
-    (SELECT json_group_array(key) FROM deleting_objects WHERE namespace = d.name),
+  FROM deleting_objects AS d LEFT JOIN json_each(iif(kind IN ('Namespace', 'CustomResourceDefinition'),
+    (SELECT json_group_array(key) FROM deleting_objects
+      WHERE iif(d.kind = 'Namespace', namespace = d.name,
+        key GLOB printf('/registry/%s/%s/*', d.json ->> '$.spec.group', d.json ->> '$.spec.names.plural'))),
     json_array('/registry/minions/' || (d.json ->> '$.spec.nodeName')))) AS source
 
   UNION ALL

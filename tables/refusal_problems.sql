@@ -2,8 +2,8 @@
 --
 -- view: refusal_problems
 
--- refusal_problems: one row per write that a controller has retried in vain for ten seconds, and per pod that a drain
--- could not evict.
+-- refusal_problems: one row per write that a controller has retried in vain for ten seconds, and per pod whose
+-- eviction was refused for another reason than a budget without room.
 CREATE VIEW refusal_problems AS
 SELECT * FROM problem_columns
 

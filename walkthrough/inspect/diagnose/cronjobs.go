@@ -4,6 +4,7 @@ package diagnose
 // but one that hangs stops the CronJob for good.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -77,6 +78,17 @@ func (r *reader) blockedSchedule(ctx context.Context, o *controlled, events []co
 	assumed, err := r.uncheckedPrograms(ctx, o.symptom.Namespace, o.symptom.Key)
 	s.isFailure = len(assumed) == 0
 	return s, err
+}
+
+// missedRuns returns the stall of a CronJob whose deadline keeps passing. With a short one, the controller sends no Event.
+func (o *controlled) missedRuns() stall {
+	deadline := o.Spec.StartingDeadlineSeconds
+	since := cmp.Or(o.Status.LastScheduleTime, o.Metadata.CreationTimestamp)
+	if deadline == nil || len(o.Status.Active) > 0 || !o.wasDueTwice(since.Time) {
+		return stall{}
+	}
+	return stall{cause: fmt.Sprintf("It has missed its last runs, each of which had to start within %d seconds "+
+		"(spec.startingDeadlineSeconds).", *deadline)}
 }
 
 func longestRun(runs []cronRun) (seconds int64, hasCompleted bool) {

@@ -35,6 +35,7 @@ type controlled struct {
 	Spec     struct {
 		Paused, Suspend                       bool
 		Schedule, TimeZone, ConcurrencyPolicy string
+		StartingDeadlineSeconds               *int64
 		ScaleTargetRef                        struct{ Kind, Name string }
 		Resources                             corev1.VolumeResourceRequirements
 		UpdateStrategy                        struct {
@@ -183,7 +184,7 @@ func (r *reader) stallOf(ctx context.Context, o *controlled) (stall, error) {
 			return stall{cause: controllerReports + e.Message}, nil
 		}
 	}
-	return stall{}, nil
+	return o.missedRuns(), nil
 }
 
 const controllerReports = "Its controller reports: "
