@@ -95,7 +95,7 @@ func TestEditsThatAreAppliedOrRefused(t *testing.T) {
 		{updateWeb(`json_set(json, '$.spec.paused', true)`), "json: cannot unmarshal number into Go struct field " +
 			"DeploymentSpec.spec.paused of type bool; hint: write json('true')"},
 		{insert + `VALUES ('{"apiVersion":"v1","kind":"Secret","metadata":{"name":"s"},"data":{"a":"hello!"}}')`,
-			"illegal base64 data at input byte 5; hint: "},
+			"BadRequest (the message is not kept, because it could quote a secret); hint: a Secret's data is base64"},
 		{patch + `'{"spec":{"replcas":2}}')`, `strict decoding error: unknown field "spec.replcas"`},
 		{patch + `'{"spec":{"replicas":2},"status":{"replicas":2}}')`, "status cannot be changed"},
 		{`INSERT INTO proposal (key, value) VALUES ('/registry/deployments/default/web', json_set(` + manifest +

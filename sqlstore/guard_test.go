@@ -16,7 +16,7 @@ func TestOnlyTheServerWrites(t *testing.T) {
 	d.do(txn(put("a", "1")))
 	var tables []string
 	must(t, d.Reader().Select(&tables, `SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT IN ('proposal', 'sqlite_sequence', 'clock_step', 'controller', 'clock_pin', 'raft_lab', 'fault_rule') ORDER BY name`))
-	if len(tables) != 20 {
+	if len(tables) != 21 {
 		t.Errorf("%d tables: %q", len(tables), tables)
 	}
 	for _, table := range tables {

@@ -82,8 +82,8 @@ func TestFileCanBeSurveyed(t *testing.T) {
 	if names := len(strings.Fields(printed(".tables"))); names > 145 {
 		t.Errorf(".tables prints %d names, want at most 145", names)
 	}
-	if lines := strings.Count(printed(".schema"), "\n"); lines > 5350 {
-		t.Errorf(".schema prints %d lines, want at most 5350", lines)
+	if lines := strings.Count(printed(".schema"), "\n"); lines > 5450 {
+		t.Errorf(".schema prints %d lines, want at most 5450", lines)
 	}
 	pods := printed(".schema pods")
 	for _, want := range []string{"$.status.initContainerStatuses", "-- a gate counts when", "-- p.json is one"} {
