@@ -76,7 +76,8 @@ func (t *Terminal) Served(r api.Served) {
 	}
 	if t.All || t.lines.Allow() {
 		text := line(&r, t.Screen.Width)
-		if r.Refusal != "" && r.Code != http.StatusConflict {
+		isPlain := r.Code == http.StatusConflict || r.Code == http.StatusNotFound && r.Verb != "create" // the status says it all
+		if r.Refusal != "" && !isPlain {
 			text += "\n" + screen.Wrap(screen.Cut(screen.Plain(r.Refusal), longestRefusal), indent, t.Screen.Width)
 		}
 		if r.Exchange != nil {
