@@ -75,11 +75,7 @@ func (t *Terminal) Served(r api.Served) {
 		t.lines = rate.NewLimiter(linesPerSecond, linesAtOnce)
 	}
 	if t.All || t.lines.Allow() {
-		text := line(&r, t.Screen.Width)
-		isPlain := r.Code == http.StatusConflict || r.Code == http.StatusNotFound && r.Verb != "create" // the status says it all
-		if r.Refusal != "" && !isPlain {
-			text += "\n" + screen.Wrap(screen.Cut(screen.Plain(r.Refusal), longestRefusal), indent, t.Screen.Width)
-		}
+		text := line(&r, t.Screen.Width) + reason(&r, t.Screen.Width)
 		if r.Exchange != nil {
 			text += exchange(&r, t.Screen.Terminal)
 		}
@@ -125,6 +121,18 @@ func line(r *api.Served, width int) string {
 	}
 	revision := fmt.Sprintf("revision %d", r.Revision)
 	return screen.Fit(width, fmt.Sprintf("%s%s, %d ms, %s", request, by, r.Took.Milliseconds(), revision), request+by+", "+revision, request+"  "+revision)
+}
+
+// reason follows the line of a refused write, unless its status says it all. A log keeps one line for each request.
+func reason(r *api.Served, width int) string {
+	if r.Refusal == "" || r.Code == http.StatusConflict || r.Code == http.StatusNotFound && r.Verb != "create" {
+		return ""
+	}
+	text := screen.Cut(screen.Plain(r.Refusal), longestRefusal)
+	if width == 0 {
+		return ": " + text
+	}
+	return "\n" + screen.Wrap(text, indent, width)
 }
 
 // pause is how long a command line may take from one write to the next and still be told of once.
