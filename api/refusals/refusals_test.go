@@ -48,7 +48,8 @@ func TestRepeatsAreCounted(t *testing.T) {
 		message := fmt.Sprint("m", random.IntN(3))
 		code := []int32{403, 409, 504}[random.IntN(3)]
 		refuse(recorder, at, user, name, message, code)
-		if id := fmt.Sprintf("%s %s %s %d", user, name, message, code); code != 504 {
+		if code != 504 {
+			id := fmt.Sprintf("%s %s %s %d", user, name, message, code)
 			seen := want[id]
 			if seen.Count == 0 {
 				seen.First = at

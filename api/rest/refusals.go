@@ -60,7 +60,8 @@ func (o *op) refused() *refusals.Write {
 	if o.DryRun {
 		return nil
 	}
-	name, owner := o.Name, ""
+	name := o.Name
+	owner := ""
 	if m, err := meta.Accessor(o.tried.New); err == nil && o.Verb == "create" && o.Subresource == "" {
 		if name = m.GetName(); name == "" || o.generated {
 			name = m.GetGenerateName() + refusals.AnyName
