@@ -32,7 +32,7 @@ func TestReleasedFileOfVersion1GoesOn(t *testing.T) {
 		`SELECT count(*) FROM live JOIN request AS q ON q.id = create_request_id JOIN request AS o ON o.revision = q.origin
 			WHERE resource = 'pods' AND live.namespace = 'default' AND o.verb = 'create' AND o.key = '/registry/deployments/default/web'`: 2,
 		`SELECT count(*) FROM sqlite_schema WHERE type = 'view'`:    128,      // package tables updates them
-		`SELECT count(*) FROM sqlite_schema WHERE type = 'trigger'`: 3*20 + 3, // the guards, and those of proposal
+		`SELECT count(*) FROM sqlite_schema WHERE type = 'trigger'`: 3*21 + 3, // the guards, and those of proposal
 	} {
 		var got int64
 		if err := s.Reader().Get(&got, query); err != nil || got != want {

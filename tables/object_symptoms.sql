@@ -85,14 +85,7 @@ FROM (
   FROM top_workloads
 
   UNION ALL
-  -- Even a healthy pod holds up its workload if a controller cannot write it.
-  SELECT coalesce(top.key, parent.key),
-    iif(r.resource = 'pods/eviction', 'blocks the drain of a node', 'a controller''s write is refused'), r.key, NULL
-  FROM refused_write AS r CROSS JOIN owner ON owner.key = r.key
-    CROSS JOIN live AS parent ON parent.uid = owner.uid AND parent.uid <> ''
-    LEFT JOIN owner AS above ON above.key = parent.key AND parent.resource = 'replicasets'
-    LEFT JOIN live AS top ON top.uid = above.uid AND top.uid <> ''
-  WHERE r.resource = 'pods/eviction' AND r.code <> 429 OR r.command = '' AND r.count > 2 AND r.at - r.first_at >= 10e9
+  SELECT key, symptom, source_key, NULL FROM refusal_symptoms
 
   UNION ALL
   SELECT cron.key, 'a Job failed', job.key, NULL

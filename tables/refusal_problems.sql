@@ -50,3 +50,15 @@ FROM (SELECT key, code, message, max(at) FROM refused_write WHERE resource = 'po
   CROSS JOIN all_objects AS node ON node.key = '/registry/minions/' || (pod.json ->> '$.spec.nodeName')
 WHERE r.code NOT IN (404, 409, 429) AND node.json ->> '$.spec.unschedulable'
   AND pod.json ->> '$.metadata.deletionTimestamp' IS NULL;
+
+-- refusal_symptoms: one row per workload or other owner, and object of its own that a refused write may hold up.
+CREATE VIEW refusal_symptoms AS
+SELECT coalesce(top.key, parent.key) AS key, -- the owner's key
+  iif(r.resource = 'pods/eviction', 'blocks the drain of a node', 'a controller''s write is refused')
+    AS symptom, -- as in object_symptoms
+  r.key AS source_key -- the key of the object that it owns, which may be a healthy pod
+FROM refused_write AS r CROSS JOIN owner ON owner.key = r.key
+  CROSS JOIN live AS parent ON parent.uid = owner.uid AND parent.uid <> ''
+  LEFT JOIN owner AS above ON above.key = parent.key AND parent.resource = 'replicasets'
+  LEFT JOIN live AS top ON top.uid = above.uid AND top.uid <> ''
+WHERE r.resource = 'pods/eviction' AND r.code <> 429 OR r.command = '' AND r.count > 2 AND r.at - r.first_at >= 10e9;

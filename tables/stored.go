@@ -104,10 +104,16 @@ func (s schema) temporary() map[string]View {
 			views[row.Name] = row
 		}
 	}
-	if _, exists := s.objects["api_request"]; !exists { // a copy of the past
-		for _, name := range []string{"request_problems", "refusal_problems"} {
-			views[name] = View{name, "CREATE VIEW " + name + " AS\n" + builtinMark + "SELECT * FROM problem_columns"}
-		}
+	empty := func(name, columns string) {
+		views[name] = View{name, "CREATE VIEW " + name + " AS\n" + builtinMark + "SELECT " + columns + " FROM problem_columns"}
+	}
+	_, hasRequests := s.objects["api_request"] // a copy of the past lacks it
+	if !hasRequests {
+		empty("request_problems", "*")
+	}
+	if _, hasRefusals := s.objects["refused_write"]; !hasRefusals || !hasRequests { // or an older server has the file
+		empty("refusal_problems", "*")
+		empty("refusal_symptoms", "key, symptom, key AS source_key")
 	}
 	return views
 }
