@@ -38,3 +38,16 @@ func TestTablesSurviveFormatting(t *testing.T) {
 		t.Errorf("got %q, want %q", got, rows)
 	}
 }
+
+func TestACommandContinuesWhileAQuoteIsOpen(t *testing.T) {
+	for block, want := range map[string]string{
+		"$ sql \"SELECT\n  'a'\"\nout\n": "sql \"SELECT\n  'a'\"",
+		"$ echo '{\n}'\nout\n":           "echo '{\n}'",
+		"$ grep '^\"a'\nout\n":           `grep '^"a'`,
+		"$ echo \"it's\"\nout\n":         `echo "it's"`,
+	} {
+		if steps := Commands(block); len(steps) != 1 || steps[0].Text != want || steps[0].Output != "out\n" {
+			t.Errorf("%q: got %+v", block, steps)
+		}
+	}
+}

@@ -52,6 +52,7 @@ type Step struct {
 var (
 	stepBlock = regexp.MustCompile("(?ms)^<!-- (do|varies|timeline): ([^\n]*) -->$|^```(console|sql)\n(.*?)^```$")
 	result    = regexp.MustCompile("(?ms)\\A\n\n```text\n(.*?)^```$")
+	quoted    = regexp.MustCompile(`(?s)\\.|'[^']*'|"(?:[^"\\]|\\.)*"`) // as a shell reads it
 	inFile    = regexp.MustCompile(`^-- in (\S+)\n`)
 )
 
@@ -106,8 +107,7 @@ func Commands(block string) (steps []Step) {
 		}
 		last := &steps[len(steps)-1]
 		last.Offset = offset
-		continues = strings.HasSuffix(text, `\`) || strings.Count(last.Text, "'")%2 == 1 ||
-			strings.Count(last.Text, `"`)%2 == 1
+		continues = strings.HasSuffix(text, `\`) || strings.ContainsAny(quoted.ReplaceAllString(last.Text, ""), `'"`)
 	}
 	return steps
 }
