@@ -43,7 +43,7 @@ func (m *Message) Write(p []byte) (int, error) {
 
 // overhear notes headers, and the first keep bytes of each body.
 func overhear(w *writer, req *http.Request, info *request.RequestInfo, keep int) *Exchange {
-	secret := holdsCredentials(info)
+	secret := refusals.HoldsCredentials(info.Resource, info.Subresource)
 	e := &Exchange{
 		Method: req.Method, URL: req.URL.RequestURI(),
 		Request: Message{Header: withoutCredentials(req.Header), Secret: secret, keep: keep}, Response: Message{Secret: secret, keep: keep},
@@ -60,11 +60,6 @@ func (e *Exchange) end(w *writer) {
 	if e != nil {
 		e.Response.Header = withoutCredentials(w.Header())
 	}
-}
-
-// holdsCredentials names the resources whose objects let somebody in.
-func holdsCredentials(info *request.RequestInfo) bool {
-	return refusals.HoldsCredentials(info.Resource, info.Subresource)
 }
 
 // withoutCredentials copies headers, and masks what lets somebody in as kubectl does: Authorization: Bearer <masked>.

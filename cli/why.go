@@ -21,8 +21,8 @@ func why() *cobra.Command {
 		Long: `Show the write that created or deleted an object, followed by its causes.
 
 If a deletion had to wait, show who requested it, which finalizers or grace
-period held the object, and what released each of them. Then show the writes
-to the object that the API server refused, and that have not succeeded since.`,
+period held the object, and what released each of them. Then show the refused
+writes to the object and to those that it owns, unless they have succeeded since.`,
 		Example: "  kuberow why pod/web-5d8f7c-x2x4k",
 		Args:    oneObject,
 		RunE: withDatabase(&dir, func(c *cobra.Command, db *sqlx.DB, args []string) error {

@@ -12,7 +12,7 @@ import (
 
 const maxMessage = 2000 // bytes
 
-// HoldsCredentials reports whether the objects of a resource let somebody in.
+// HoldsCredentials reports whether the requests for a resource can contain passwords or tokens.
 func HoldsCredentials(resource, subresource string) bool {
 	return resource == "secrets" || resource == "tokenreviews" || subresource == "token"
 }
