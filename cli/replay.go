@@ -27,7 +27,7 @@ func replayCommand() *cobra.Command {
 write each command after "$ " and run it with --update, or use kuberow wire --record.
 
 One shell runs all commands, as in a terminal, starting in the file's directory. The cluster is new and simulated,
-unless you pass --kubeconfig or --server.
+unless the file asks for real containers, or you pass --kubeconfig or --server.
 
 The exit status is 1 if anything differs. Everything is compared except what the cluster chose, readings of the clock,
 and what differed between runs. To find that, --update runs the commands three to six times, or once on a server of
@@ -38,6 +38,7 @@ A command that ends in &, such as a controller, runs until the end of the file.
 To compare less, add a line such as "ignore field metadata.annotations.build" below a command.
 kuberow docs wire-reference has the other rules.`,
 		Example: `  kuberow replay --update chart.txt
+  kuberow replay --case ha-values.yaml chart.txt
   kuberow replay --parallel 4 --junit junit.xml recordings`,
 		Args: argCount(1, math.MaxInt, "expected at least one recording, as in: kuberow replay pods.txt"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -57,9 +58,9 @@ kuberow docs wire-reference has the other rules.`,
 				return Usage("--parallel needs a new cluster for each file, so it cannot be combined with --kubeconfig or --server")
 			}
 			suite.update = update
-			suite.replay = func(path string, out io.Writer, confirm func(string) bool) (bool, error) {
+			suite.replay = func(e *suiteEntry, out io.Writer, confirm func(string) bool) (bool, error) {
 				p := replay.Replay{Env: os.Environ(), Update: update, Out: out, Seed: seed, Confirm: confirm}
-				return replayFile(c.Context(), p, kubeconfig, server, version, path)
+				return replayFile(c.Context(), p, kubeconfig, server, version, e)
 			}
 			return suite.run(c, args)
 		},
@@ -74,9 +75,9 @@ kuberow docs wire-reference has the other rules.`,
 	return c
 }
 
-// replayFile replays one recording, on clusters of its own unless the user chose a server.
+// replayFile replays one recording or case, on clusters of its own unless the user chose a server.
 // A use of what the oldest version lacks fails it too.
-func replayFile(ctx context.Context, p replay.Replay, kubeconfig, address, version, path string) (same bool, err error) {
+func replayFile(ctx context.Context, p replay.Replay, kubeconfig, address, version string, e *suiteEntry) (same bool, err error) {
 	var tooNew oldest.Collector
 	restoreHeapTarget := raiseHeapTarget()
 	defer restoreHeapTarget()
@@ -89,7 +90,11 @@ func replayFile(ctx context.Context, p replay.Replay, kubeconfig, address, versi
 		config.OldestVersion = version
 		config.TooNew = tooNew.Add
 	}
-	same, err = p.File(ctx, path)
+	if e.cases != nil {
+		same, err = p.Case(ctx, e.cases, e.caseName)
+	} else {
+		same, err = p.File(ctx, e.path)
+	}
 	lines := tooNew.Summarize(func(string) bool { return false })
 	printTooNew(p.Out, "", version, lines)
 	return same && len(lines) == 0, err

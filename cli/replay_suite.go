@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kuberow/golden/junit"
+	"kuberow/golden/replay"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
 	"kuberow/internal/base/textfile"
@@ -27,15 +28,19 @@ type replaySuite struct {
 	junit    string
 	parallel int
 	update   bool
-	// replay runs one file. If same is false without an error, it has printed the differences. confirm may be nil.
-	replay func(path string, out io.Writer, confirm func(question string) bool) (same bool, err error)
+	only     []string // cases
+	// replay runs one entry. If same is false without an error, it has printed the differences. confirm may be nil.
+	replay func(e *suiteEntry, out io.Writer, confirm func(question string) bool) (same bool, err error)
 
 	printing sync.Mutex
 }
 
-// A suiteEntry is a recording, or a directory that has none, with its result.
+// A suiteEntry is a recording or one of its cases, or a directory that has none, with its result.
 type suiteEntry struct {
-	path   string
+	path     string
+	cases    *replay.Cases // nil without any
+	caseName string
+
 	same   bool
 	err    error
 	output bytes.Buffer
@@ -44,7 +49,48 @@ type suiteEntry struct {
 
 func (s *replaySuite) addFlags(c *cobra.Command) {
 	addJUnitFlag(c.Flags(), &s.junit)
-	c.Flags().IntVar(&s.parallel, "parallel", 1, "Number of recordings to replay concurrently")
+	c.Flags().IntVar(&s.parallel, "parallel", 1, "Number of recordings or cases to replay concurrently")
+	c.Flags().StringArrayVar(&s.only, "case", nil, "Run only the case with this path or file name (repeatable)")
+}
+
+func (e *suiteEntry) name() string {
+	if e.cases == nil {
+		return e.path
+	}
+	return e.path + " (" + e.caseName + ")"
+}
+
+// withCases replaces each recording that has cases with those that were asked for.
+func (s *replaySuite) withCases(files []*suiteEntry) (entries []*suiteEntry, err error) {
+	var names []string
+	for _, file := range files {
+		var cases *replay.Cases
+		if file.err == nil {
+			cases, file.err = replay.ReadCases(file.path)
+		}
+		if cases == nil {
+			if s.only == nil || file.err != nil {
+				entries = append(entries, file)
+			}
+			continue
+		}
+		names = append(names, cases.Names...)
+		for _, name := range cases.Names {
+			if s.only == nil || slices.ContainsFunc(s.only, func(asked string) bool { return namesCase(asked, name) }) {
+				entries = append(entries, &suiteEntry{path: file.path, cases: cases, caseName: name})
+			}
+		}
+	}
+	for _, asked := range s.only {
+		if !slices.ContainsFunc(names, func(name string) bool { return namesCase(asked, name) }) {
+			return nil, fmt.Errorf("--case=%s: no recording has that case; there are %q", asked, names)
+		}
+	}
+	return entries, nil
+}
+
+func namesCase(asked, name string) bool {
+	return strings.HasSuffix("/"+name, "/"+filepath.ToSlash(asked))
 }
 
 func (s *replaySuite) run(c *cobra.Command, args []string) error {
@@ -57,8 +103,11 @@ func (s *replaySuite) run(c *cobra.Command, args []string) error {
 		}
 	}
 	began := time.Now()
-	entries := suiteEntries(args, c.ErrOrStderr())
-	alone := len(args) == 1 && entries[0].path == args[0]
+	entries, err := s.withCases(suiteEntries(args, c.ErrOrStderr()))
+	if err != nil {
+		return err
+	}
+	alone := len(args) == 1 && len(entries) == 1 && entries[0].path == args[0]
 	var group errgroup.Group
 	group.SetLimit(s.parallel)
 	for _, e := range entries {
@@ -73,10 +122,14 @@ func (s *replaySuite) run(c *cobra.Command, args []string) error {
 	}
 	var failed []string
 	var cases []junit.Case
+	unit := "recordings"
 	for _, e := range entries {
+		if e.cases != nil {
+			unit = "cases"
+		}
 		cases = append(cases, e.junitCase())
 		if !e.same {
-			failed = append(failed, screen.Plain(e.path))
+			failed = append(failed, screen.Plain(e.name()))
 		}
 	}
 	if s.junit != "" {
@@ -90,12 +143,12 @@ func (s *replaySuite) run(c *cobra.Command, args []string) error {
 	case alone && len(failed) > 0:
 		return ExitStatus(1)
 	case len(failed) > 0:
-		return fmt.Errorf("%d of %d recordings failed: %s", len(failed), len(entries), strings.Join(failed, ", "))
+		return fmt.Errorf("%d of %d %s failed: %s", len(failed), len(entries), unit, strings.Join(failed, ", "))
 	case s.update:
 	case len(entries) == 1:
-		fmt.Fprintf(c.OutOrStdout(), "%s passed.\n", screen.Plain(entries[0].path))
+		fmt.Fprintf(c.OutOrStdout(), "%s passed.\n", screen.Plain(entries[0].name()))
 	default:
-		fmt.Fprintf(c.OutOrStdout(), "All %d recordings passed.\n", len(entries))
+		fmt.Fprintf(c.OutOrStdout(), "All %d %s passed.\n", len(entries), unit)
 	}
 	return nil
 }
@@ -109,7 +162,7 @@ func (s *replaySuite) runEntry(c *cobra.Command, e *suiteEntry, alone bool) {
 	out := stdout
 	heading := ""
 	if !alone {
-		heading = "=== " + screen.Plain(e.path) + "\n"
+		heading = "=== " + screen.Plain(e.name()) + "\n"
 	}
 	held := s.parallel > 1 && !alone
 	switch {
@@ -139,7 +192,7 @@ func (s *replaySuite) runEntry(c *cobra.Command, e *suiteEntry, alone bool) {
 	}
 	if e.err == nil {
 		began := time.Now()
-		e.same, e.err = s.replay(e.path, out, confirm)
+		e.same, e.err = s.replay(e, out, confirm)
 		e.took = time.Since(began)
 	}
 	e.same = e.same && e.err == nil
@@ -151,8 +204,7 @@ func (s *replaySuite) runEntry(c *cobra.Command, e *suiteEntry, alone bool) {
 }
 
 func (e *suiteEntry) junitCase() junit.Case {
-	path := filepath.ToSlash(e.path)
-	c := junit.Case{Name: path, File: path, Class: "replay", Time: junit.Seconds(e.took)}
+	c := junit.Case{Name: filepath.ToSlash(e.name()), File: filepath.ToSlash(e.path), Class: "replay", Time: junit.Seconds(e.took)}
 	switch {
 	case e.err != nil:
 		c.Error = &junit.Message{Summary: "the recording could not be replayed", Details: e.output.String() + e.err.Error()}

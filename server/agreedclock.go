@@ -61,7 +61,7 @@ func (c *clockMover) agreeOnMoves(ctx context.Context) error {
 		case agreed.Goal == agreed.Ahead || runner == nil:
 			return nil
 		default:
-			step, err := c.nextStep(ctx, runner, agreed.Goal-agreed.Ahead)
+			step, err := c.nextStep(ctx, runner, agreed.Goal, agreed.Goal-agreed.Ahead)
 			if err != nil {
 				return err
 			}

@@ -13,9 +13,9 @@ import (
 	"kuberow/sqlstore"
 )
 
-// Moving the cluster's clock: rows of the table clock_step (schema.sql), which any process may insert. A move is no leap. The
+// Moving the cluster's clock: rows of the table clock_step (schema.sql), which any process may insert. The
 // clock goes from one timer to the next, and before each step everything that is due is done: nodes renew their
-// leases before anybody misses them, a CronJob makes each of its Jobs. So an hour takes some seconds, and leaves what an hour leaves.
+// leases before anybody misses them, a CronJob makes each of its Jobs. Only a long move skips heartbeats (longjump.go).
 //
 // Each step is in the file before the clock makes it: time never goes back, also not after kill -9.
 
@@ -40,6 +40,7 @@ type clockMover struct {
 	member *member
 	leader *nodes.Leader
 
+	jump     longJump
 	restless bool // a step of the current move exceeded settleTimeout
 }
 
@@ -51,6 +52,7 @@ func (c *clockMover) watch() {
 	}
 	c.member.onChange(c.leader, func(ctx context.Context) error {
 		c.restless = false
+		c.jump = longJump{}
 		err := move(ctx)
 		c.leader.AnnounceJump(0)
 		if err != nil && ctx.Err() == nil {
@@ -61,11 +63,16 @@ func (c *clockMover) watch() {
 }
 
 // nextStep is how many seconds the clock can go on, of those that are left, when all that is due by now is done.
-func (c *clockMover) nextStep(ctx context.Context, runner *controllers.Runner, left int64) (seconds int64, err error) {
+func (c *clockMover) nextStep(ctx context.Context, runner *controllers.Runner, move, left int64) (seconds int64, err error) {
 	c.leader.AnnounceJump(left)
 	next, err := c.settle(ctx, runner)
 	if err != nil {
 		return 0, err
+	}
+	if !next.IsZero() && c.leader.Simulator.Load() != nil { // real containers may act at any time
+		if leap, err := c.jump.leap(ctx, c.store, runner, move, c.moving.Now(), left); leap > 0 || err != nil {
+			return leap, err
+		}
 	}
 	step := busyStep
 	if !next.IsZero() {
@@ -117,7 +124,7 @@ func (c *clockMover) makeMoves(ctx context.Context) error {
 				return err
 			}
 		}
-		seconds, err := c.nextStep(ctx, c.leader.Runner.Load(), m.Seconds-m.Gone)
+		seconds, err := c.nextStep(ctx, c.leader.Runner.Load(), m.ID, m.Seconds-m.Gone)
 		if err != nil {
 			return err
 		}

@@ -201,6 +201,7 @@ func (t *turns) switchControllers() error {
 // moveClock makes the moves of the table clock_step, a minute at a time: who asked may give up waiting.
 func (t *turns) moveClock() error {
 	defer t.leader.AnnounceJump(0)
+	var jump longJump
 	for {
 		m, more, err := t.store.NextClockStep(t.ctx)
 		if err != nil || !more {
@@ -213,13 +214,24 @@ func (t *turns) moveClock() error {
 			}
 		}
 		t.leader.AnnounceJump(m.Seconds - m.Gone)
-		seconds := min(m.Seconds-m.Gone, 60)
+		leap, err := jump.leap(t.ctx, t.store, t.leader.Runner.Load(), m.ID, t.fake.Now(), m.Seconds-m.Gone)
+		if err != nil {
+			return err
+		}
+		if leap > 0 {
+			landed := t.fake.Now().Add(time.Duration(leap) * time.Second)
+			if err := t.store.PinClock(t.ctx, landed.Unix()); err != nil {
+				return err
+			}
+			t.setTime(landed)
+		}
+		seconds := min(m.Seconds-m.Gone-leap, 60)
 		t.draws.from(t.store.Revision())
 		t.pass(time.Duration(seconds) * time.Second)
 		if err := t.ctx.Err(); err != nil {
 			return err
 		}
-		m.Gone += seconds
+		m.Gone += leap + seconds
 		if err := t.store.PutClockStep(t.ctx, m); err != nil {
 			return err
 		}

@@ -17,6 +17,14 @@ import (
 const heartbeat = `(command = '' AND verb IN ('update', 'patch') AND (key GLOB '/registry/leases/*'
 	OR key GLOB '/registry/minions/*' AND path GLOB '*/status' AND user GLOB 'system:node:*'))`
 
+// OnlyHeartbeatsAfter reports whether no later revision has written anything else.
+func (s *Store) OnlyHeartbeatsAfter(ctx context.Context, revision int64) (only bool, err error) {
+	const query = `SELECT NOT EXISTS (SELECT 1 FROM request WHERE revision > ? AND key NOT GLOB '/kuberow/*' AND NOT ` +
+		heartbeat + `)`
+	err = s.query(ctx, "find recent writes", func(c *conn) error { return c.get(query, []any{revision}, &only) })
+	return only, err
+}
+
 // oldestRevision is dbfile.OldestRevision for a compact_revision that may not be committed yet.
 func oldestRevision(c *conn, compact int64) (revision int64, err error) {
 	err = c.get(`SELECT coalesce((SELECT value + 0 FROM setting WHERE name = ?), ?)`,

@@ -6,12 +6,14 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/windows"
+
+	"kuberow/internal/base/program"
 )
 
 // command prefers sh, which Git for Windows provides, so that one command line works on every system.
 func command(words []string) *exec.Cmd {
-	if _, err := exec.LookPath("sh"); err == nil {
-		return shellCommand(words)
+	if sh, err := program.FindShell("sh"); err == nil {
+		return exec.Command(sh, shellCommand(words).Args[1:]...)
 	}
 	line := words[0]
 	if len(words) > 1 {

@@ -63,6 +63,8 @@ func (a *addition) read() (*document, error) {
 		return nil, d.errConflicts()
 	case d.file.LacksValues():
 		return nil, d.errLacksValues()
+	case len(d.file.CasePatterns) > 0:
+		return nil, fmt.Errorf("%[1]s has cases; add the command to it, and run kuberow replay --update %[1]s", d.path)
 	}
 	return d, nil
 }
@@ -87,7 +89,7 @@ func (a *addition) end(ctx context.Context, exit int) error {
 		return err
 	}
 	f := d.file
-	if d.commands() == 0 {
+	if d.commands() == 0 && !f.OnDocker {
 		f.Simulation = cmp.Or(f.Simulation, a.PodSimulation)
 	}
 	d.fillDefaults()

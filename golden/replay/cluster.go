@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"kuberow/internal/model/nodeos"
 	"kuberow/server"
 	"kuberow/server/datadir"
+	"kuberow/server/settings"
 	"kuberow/walkthrough/inspect/diagnose"
 )
 
@@ -62,14 +64,20 @@ func (p *Replay) connect(ctx context.Context, d *document) (_ *cluster, err erro
 	c := &cluster{disposable: true}
 	config := clusterConfig(d.file)
 	config.Deterministic = cmp.Or(p.Seed, d.file.Seed)
-	config.AssumeSuccess = func(image string) bool { return p.assumeSuccess(d, image) }
-	config.SkippedTest = c.skippedTests.add
-	config.StandIn = c.standIns.add
-	config.Guessed = c.noteGuess
+	if !d.file.OnDocker {
+		config.AssumeSuccess = func(image string) bool { return p.assumeSuccess(d, image) }
+		config.SkippedTest = c.skippedTests.add
+		config.StandIn = c.standIns.add
+		config.Guessed = c.noteGuess
+	}
 	if p.Configure != nil {
 		p.Configure(&config)
 	}
 	if c.running, err = server.Start(ctx, config); err != nil {
+		if d.file.OnDocker {
+			problem := strings.TrimSuffix(err.Error(), ", or use --container-runtime=simulated")
+			return nil, fmt.Errorf("the line %q needs a Docker engine: %s", recording.DockerHeader, problem)
+		}
 		return nil, err
 	}
 	c.diagnose = func(ctx context.Context) (*diagnose.Report, error) {
@@ -84,6 +92,10 @@ func (p *Replay) connect(ctx context.Context, d *document) (_ *cluster, err erro
 // clusterConfig returns the cluster that a recording's header asks for.
 func clusterConfig(f *recording.File) server.Config {
 	c := server.ScratchConfig("")
+	if f.OnDocker {
+		c.ContainerRuntime = settings.Docker
+		return c
+	}
 	c.PodSimulation = f.Simulation
 	if words := strings.Fields(f.Simulation); words[0] == nodeos.Setting {
 		c.AddOns = len(words) > 1

@@ -17,7 +17,7 @@ func TestEarlierFormatsKeepTheirVerdict(t *testing.T) {
 		"a status":      {format5 + "$ exit 3\n? 3\n$ echo $?\n| 0\n", "$ true; echo $?\n"},
 		"a bad line":    {format5 + "$ echo 'a\nignore output\n? 2\n$ echo b\n| b\n", "$ sh -c "},
 		"a comment":     {format5 + "# shell: any\n$ echo a\n| a\n", "    # shell: any\n"},
-		"a setting":     {format5 + "# namespace-deletion: delayed\n$ echo a\n| a\n", "ready\n$ echo a\n"},
+		"a setting":     {format5 + "# namespace-deletion: delayed\n$ echo a\n| a\n", "ready\n# findings: unknown\n$ echo a\n"},
 		"a kubeconfig":  {format3 + "! echo config use-context a >$KUBECONFIG\n$ grep -c ^kind $KUBECONFIG\n| 1\n", ".copy"},
 		"a shared line": {format6 + "$ A=1\n$ exit 3\n? 3\n$ echo $? $A\n| 3 1\n", "$ A=1\n$ (exit 3)\n"},
 	} {

@@ -31,6 +31,11 @@ type document struct {
 
 	assumed, unassumed descriptions // the images that assumeSuccess has accepted and rejected, in any run
 
+	// Set if file has the results of one case
+	cases     *Cases
+	caseName  string
+	isNewCase bool
+
 	// What may explain a failure
 	homeAdvice   string
 	changedRules []string
@@ -39,7 +44,9 @@ type document struct {
 // fillDefaults is for a draft. An update writes them, so that the file passes on other machines.
 func (d *document) fillDefaults() {
 	d.file.Shell = cmp.Or(d.file.Shell, defaultShell())
-	d.file.Simulation = cmp.Or(d.file.Simulation, server.SimulateFull)
+	if !d.file.OnDocker {
+		d.file.Simulation = cmp.Or(d.file.Simulation, server.SimulateFull)
+	}
 }
 
 func (d *document) printNotes(out io.Writer) {

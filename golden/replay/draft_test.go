@@ -79,10 +79,10 @@ func TestDraftIsRefusedWithItsCause(t *testing.T) {
 		"stray apostrophes":      {"$ echo it's\n$ true\n$ echo that's\n", "line 3 looks like a command"},
 		"stray quotes":           {first + "$ echo 5\"\n\n$ echo 6\"\n", "line 5 looks like a command"},
 		"a swallowed setup":      {"$ echo it's\n! echo that's\n", "line 3 looks like a command"},
-		"not simulated":          {first + "$ " + unsimulated + "(exit 126)\n", "pass --kubeconfig"},
-		"not simulated, piped":   {first + "$ " + unsimulated + "false\n", "pass --kubeconfig"},
-		"not simulated in setup": {first + "! " + unsimulated + "(exit 126)\n", "pass --kubeconfig"},
-		"not simulated, ignored": {first + "$ " + unsimulated + "true\n", "pass --kubeconfig"},
+		"not simulated":          {first + "$ " + unsimulated + "(exit 126)\n", "container-runtime: docker"},
+		"not simulated, piped":   {first + "$ " + unsimulated + "false\n", "container-runtime: docker"},
+		"not simulated in setup": {first + "! " + unsimulated + "(exit 126)\n", "container-runtime: docker"},
+		"not simulated, ignored": {first + "$ " + unsimulated + "true\n", "container-runtime: docker"},
 		"the project's file":     {first + "$ cat recording.txt\n| a\n-- input --\n", `"$KUBEROW_TEST_DIR/recording.txt"`},
 	} {
 		t.Run(name, func(t *testing.T) {

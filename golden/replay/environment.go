@@ -33,6 +33,9 @@ func (s *session) openEnvironment(ctx context.Context) error {
 		return fmt.Errorf("create a temporary directory: %w", err)
 	}
 	s.env = append(slices.Clone(s.Env), dirVariable+"="+filepath.Dir(path))
+	if d.cases != nil {
+		s.env = append(s.env, recording.CaseVariable+"="+filepath.Dir(path)+"/"+d.caseName)
+	}
 	s.dir = filepath.Dir(d.path)
 	if len(d.archive.Files) > 0 {
 		s.dir = filepath.Join(s.temp, "files")
@@ -54,7 +57,7 @@ func (s *session) openEnvironment(ctx context.Context) error {
 		}
 	}
 	surround(s.run, s.env, s.temp, s.dir)
-	if bytes.Contains(d.raw, []byte(dirVariable)) { // otherwise, the file may have recorded it as a part of <home>
+	if d.cases != nil || bytes.Contains(d.raw, []byte(dirVariable)) { // otherwise, the file may have recorded it as a part of <home>
 		surround(s.run, s.env, s.temp, filepath.Dir(path))
 	}
 	s.run.MaskTemp(s.file)

@@ -10,10 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/client-go/kubernetes/scheme"
+
 	"kuberow/golden/internal/recording"
 	"kuberow/golden/internal/script"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/screen"
+	"kuberow/internal/base/version"
 	"kuberow/internal/model/addons"
 	"kuberow/walkthrough/inspect/diagnose"
 	"kuberow/walkthrough/inspect/ripple"
@@ -41,6 +44,9 @@ func (s *session) printCaveats(f *recording.File) {
 func (s *session) printStandIns() {
 	if all := s.cluster.standIns.list(); all != nil {
 		fmt.Fprintf(s.Out, "Replaced by stand-ins: %s.\n", screen.Plain(strings.Join(all, ", ")))
+		if s.Update {
+			fmt.Fprintf(s.Out, "To test them too, %s.\n", dockerRemedy)
+		}
 	}
 	for _, text := range s.cluster.skippedTests.list() {
 		fmt.Fprintf(s.Out, "Did not run, but counts as succeeded: %s.\n", screen.Plain(text))
@@ -104,11 +110,11 @@ func timedOut(command, output string, exit int) bool {
 // Each remedy is printed only if the facts allow it.
 const (
 	operatorRemedy = `Replay's pods are simulated, so no operator acts on the custom resources.
-Start yours in a line that ends in &, or pass --kubeconfig for a cluster with real containers.`
+Start yours in a line that ends in &, or ` + dockerRemedy + "."
 	webhookRemedy = `Replay's pods are simulated, so the webhook's server does not run.
-Delete its configuration in a "!" line above the command, or pass --kubeconfig for a cluster with real containers.`
+Delete its configuration in a "!" line above the command, or ` + dockerRemedy + "."
 	placeholderRemedy = `The image %s is not simulated, so a placeholder handled a connection to it.
-If a test needs the real one, leave it out with Helm's --filter or --no-hooks, or pass --kubeconfig for a real cluster.`
+If a test needs the real one, leave it out with Helm's --filter or --no-hooks, or ` + dockerRemedy + "."
 	cleanupRemedy = `The command deleted or changed objects after its wait, so what it waited for may be gone.
 To find the cause, run the command without its cleanup.`
 )
@@ -131,6 +137,7 @@ func (s *session) explainCommand(step *recording.Step) (advice string) {
 	if notSimulated().MatchString(s.latestOutput) {
 		advice += "\n" + programRemedy
 	}
+	advice += explainUnknownKinds(s.latestOutput)
 	if s.file.Shell != "bash" && script.NeedsBash(step.Runnable()) {
 		advice += fmt.Sprintf("\nThe file's shell is %s. If the command needs bash, write \"# shell: bash\".", s.file.Shell)
 	}
@@ -142,6 +149,23 @@ func (s *session) explainCommand(step *recording.Step) (advice string) {
 		if other.Line < step.Line && script.LeavesJob(other.Runnable()) {
 			return advice + fmt.Sprintf("\nThe job in line %d lost its connections when that line ended. "+
 				"To keep them, start it on a line of its own.", other.Line)
+		}
+	}
+	return advice
+}
+
+// unknownKind matches the error of apimachinery's RESTMapper. A client gives up before it sends the object.
+var unknownKind = lazyregexp.New(`no matches for kind \\?"(\w+)\\?" in version \\?"([\w.-]+)/(\w+)`)
+
+func explainUnknownKinds(output string) (advice string) {
+	for _, m := range unknownKind().FindAllStringSubmatch(output, -1) {
+		line := fmt.Sprintf("\nThe cluster has no CRD for the kind %s in %s/%s. Save it from the project that defines it, "+
+			"and add this line above the command: ! kubectl apply --server-side -f FILE", m[1], m[2], m[3])
+		if scheme.Scheme.IsGroupRegistered(m[2]) {
+			line = fmt.Sprintf("\nKubernetes %s does not serve the kind %s in %s/%s.", version.Kubernetes, m[1], m[2], m[3])
+		}
+		if !strings.Contains(advice, line) {
+			advice += line
 		}
 	}
 	return advice
@@ -170,7 +194,7 @@ func (s *session) explainWait(ctx context.Context) string {
 		switch {
 		case s.cleanup != nil && s.cleanup.cleanedUp && !hasCause:
 			return cleanupRemedy, !isExplained
-		case !isExplained && len(s.jobs) == 0 && s.cluster.hasCustomResources(ctx):
+		case !isExplained && !s.file.OnDocker && len(s.jobs) == 0 && s.cluster.hasCustomResources(ctx):
 			return operatorRemedy, false
 		}
 		return "", false

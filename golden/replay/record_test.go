@@ -125,7 +125,7 @@ func TestUpdateKeepsWhatTheUserWrote(t *testing.T) {
 		if same, err := p.File(t.Context(), link); err != nil || !same {
 			t.Fatalf("same: %v, error: %v", same, err)
 		}
-		if got, want := readFile(t, path), draftHeader()+own+"| stable\n"+input; got != want {
+		if got, want := readFile(t, path), draftHeader()+"# findings: unknown\n"+own+"| stable\n"+input; got != want {
 			t.Fatalf("got %q, want %q", got, want)
 		}
 	}

@@ -38,11 +38,24 @@ type Replay struct {
 // File replays or updates a recording. If same is false without an error, it has printed the differences.
 func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	d, err := readDocument(path)
-	if err == nil && p.Update {
-		err = checkWritable(path)
-	}
 	if err != nil {
 		return false, err
+	}
+	if len(d.file.CasePatterns) > 0 {
+		return p.allCases(ctx, d)
+	}
+	return p.document(ctx, d)
+}
+
+func (p *Replay) document(ctx context.Context, d *document) (same bool, err error) {
+	path := d.path
+	if p.Update {
+		if err := checkWritable(path); err != nil {
+			return false, err
+		}
+	}
+	if d.file.OnDocker && p.Seed != "" {
+		return false, fmt.Errorf("%s runs on real containers, which --deterministic cannot control", path)
 	}
 	if d.commands() == 0 {
 		return false, fmt.Errorf(`%s has no commands; add a line such as "$ kubectl apply -f web.yaml"`, path)
@@ -59,7 +72,7 @@ func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	switch {
 	case p.Update:
 		if err := p.update(ctx, d); err != nil {
-			return false, fmt.Errorf("%s was not updated: %w", path, err)
+			return false, fmt.Errorf("%s was not updated: %w", d.title(), err)
 		}
 		return true, nil
 	case d.conflicted:
@@ -84,12 +97,13 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 		return false, err
 	}
 	report, exposesSecret := judge(f, s.run)
-	if exposesSecret {
+	if exposesSecret && !f.Readable {
 		fmt.Fprintf(p.Out, "Warning: %s contains a secret. To mask it, add --update.\n", d.path)
 	}
 	if err == nil && len(report) == 0 {
 		p.printPassed(f.Requests())
 		s.printCaveats(f)
+		s.printRecordedFindings()
 		return true, nil
 	}
 	text := s.printable(report.Text(d.path, screen.Of(p.Out).Color))

@@ -13,6 +13,7 @@ import (
 	"kuberow/golden/wire"
 	"kuberow/internal/base/clusterenv"
 	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/inspect/diagnose"
 )
 
 // A session runs the commands of a file once.
@@ -34,12 +35,13 @@ type session struct {
 	shell      *shell // nil before the first command
 	jobs       []*job
 
-	latestOutput string          // as the latest foreground command wrote it
-	cleanup      *cleanupWatch   // of that command
-	contacted    bool            // a command has sent a request
-	retried      bool            // a "!" line that may change its shell has failed
-	unfinished   bool            // replay gave up waiting for a "$" command, whose requests so far are still compared
-	newFailures  []*commandError // of commands that have no recorded result yet
+	latestOutput string             // as the latest foreground command wrote it
+	cleanup      *cleanupWatch      // of that command
+	contacted    bool               // a command has sent a request
+	retried      bool               // a "!" line that may change its shell has failed
+	unfinished   bool               // replay gave up waiting for a "$" command, whose requests so far are still compared
+	newFailures  []*commandError    // of commands that have no recorded result yet
+	findings     []diagnose.Finding // after the last command
 	ended        time.Time
 }
 
@@ -54,6 +56,9 @@ func (p *Replay) runOnce(ctx context.Context, d *document, learned *recording.Fi
 		return s, err
 	}
 	defer func() { err = errors.Join(err, s.cluster.close()) }()
+	if s.file.Readable && s.cluster.disposable {
+		s.run.ShowSecrets()
+	}
 	s.pacer = &pacer{cluster: s.cluster, deterministic: s.file.Seed != "" || p.Seed != "", earlier: earlier}
 	if err := s.pacer.start(ctx); err != nil {
 		return s, err
@@ -63,7 +68,9 @@ func (p *Replay) runOnce(ctx context.Context, d *document, learned *recording.Fi
 		return s, err
 	}
 	began := time.Now()
-	err = s.runSteps(ctx)
+	if err = s.runSteps(ctx); err == nil {
+		err = s.examine(ctx)
+	}
 	s.ended = time.Now()
 	if p.Update && !s.cluster.disposable {
 		var typed []string
@@ -308,8 +315,7 @@ func retryPause(waited time.Duration) time.Duration {
 
 // endShell gives an EXIT trap a proxy, because on the user's own server it may have to clean up. It is not compared.
 func (s *session) endShell(ctx context.Context) error {
-	canRun := ctx.Err() == nil && s.shell.isRunning() && s.kubeconfig.lost == nil
-	if !canRun {
+	if !s.shell.isRunning() || s.kubeconfig.lost != nil {
 		return nil
 	}
 	proxy, _, err := s.openForeground(witnesses{})

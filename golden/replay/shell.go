@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 
 	"kuberow/golden/internal/script"
 	"kuberow/internal/base/process"
+	"kuberow/internal/base/program"
 	"kuberow/internal/base/shellword"
 )
 
@@ -26,7 +26,9 @@ import (
 //
 // It is one line, so that the line numbers in the shell's messages do not depend on the earlier commands. The mark is
 // split, so that a listing of the functions does not contain it.
-const driver = `exec 8>&1; kuberow_start=$PWD kuberow_killed=%s; ` +
+//
+// An interrupt makes the shell exit by itself, so that its EXIT trap runs. The terminal and replay may both send one.
+const driver = `exec 8>&1; trap 'trap "" INT; exit 130' INT; kuberow_start=$PWD kuberow_killed=%s; ` +
 	`kuberow_return() { return "$1"; }; ` +
 	`kuberow_end() { set -- "$1 $- $2"; set +avx; kuberow_result=$1; }; ` +
 	`kuberow_exit() { kuberow_end "${1-$?}" ""; }; ` +
@@ -70,21 +72,9 @@ type shell struct {
 	pipeline []string // bash's PIPESTATUS
 }
 
-// findShell returns the path of a shell. On Windows, the bash on PATH may be that of WSL, which runs Linux programs.
-func findShell(name string) (string, error) {
-	if runtime.GOOS != "windows" {
-		return exec.LookPath(name)
-	}
-	sh, err := exec.LookPath("sh")
-	if err != nil {
-		return "", err
-	}
-	return exec.LookPath(filepath.Join(filepath.Dir(sh), name))
-}
-
 // defaultShell is for a file that names none.
 func defaultShell() string {
-	if _, err := findShell("bash"); err == nil {
+	if _, err := program.FindShell("bash"); err == nil {
 		return "bash"
 	}
 	return "sh"
@@ -98,9 +88,9 @@ func startShell(ctx context.Context, name, temp string, prepare func(*exec.Cmd))
 	}
 	ctx, s.stop = context.WithCancel(ctx)
 	s.stopped = ctx.Done()
-	path, err := findShell(name)
+	path, err := program.FindShell(name)
 	if err != nil {
-		return s, fmt.Errorf("replay runs commands with %s; put one on PATH, such as that of Git for Windows: %w", name, err)
+		return s, fmt.Errorf("replay runs commands with %s; put one on PATH, or install Git for Windows: %w", name, err)
 	}
 	prelude := shPrelude
 	if name == "bash" {
@@ -111,7 +101,7 @@ func startShell(ctx context.Context, name, temp string, prepare func(*exec.Cmd))
 	cmd := exec.Command(path, "-c", loop, name)
 	prepare(cmd)
 	// The commands stay on the terminal, where they may ask for a password.
-	if s.group, err = process.NewGroup(process.Options{Grace: time.Second}); err != nil {
+	if s.group, err = process.NewGroup(process.Options{Grace: trapPatience, InterruptAll: true}); err != nil {
 		return s, err
 	}
 	if s.input, err = cmd.StdinPipe(); err != nil {
@@ -139,6 +129,9 @@ func startShell(ctx context.Context, name, temp string, prepare func(*exec.Cmd))
 	}
 	return s, nil
 }
+
+// trapPatience is how long an interrupted shell may take to exit.
+const trapPatience = 30 * time.Second
 
 // endOfShell follows the last mark.
 const endOfShell = "end"
@@ -268,12 +261,10 @@ func asAttempt(command string) string {
 	return "{ kuberow_return $? && :; " + script.ReplaceExit(command, leave) + "\n} && kuberow_return 0"
 }
 
-// isRunning reports whether the shell can take another command.
+// isRunning reports whether the shell has not exited.
 func (s *shell) isRunning() bool {
 	select {
 	case <-s.exited:
-		return false
-	case <-s.stopped:
 		return false
 	default:
 		return true
@@ -283,10 +274,29 @@ func (s *shell) isRunning() bool {
 // end lets the shell exit by itself, so that it runs its EXIT trap.
 func (s *shell) end(ctx context.Context) error {
 	_ = s.input.Close() // await reports a shell that has not noticed
+	select {
+	case <-s.stopped:
+		if ctx.Err() != nil { // otherwise a command was given up, and may not have been interrupted
+			s.awaitExit()
+		}
+		return nil
+	default:
+	}
 	if _, _, err := s.await(ctx); !errors.Is(err, errShellEnded) {
 		return err
 	}
 	return nil
+}
+
+// awaitExit discards what an interrupted shell prints.
+func (s *shell) awaitExit() {
+	for {
+		select {
+		case <-s.chunks:
+		case <-s.exited:
+			return
+		}
+	}
 }
 
 // close kills the shell and every process that it has started.

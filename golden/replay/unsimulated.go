@@ -26,12 +26,16 @@ import (
 // The simulator gives no result for a Job or test pod that it cannot run. A command that waits for one could only time
 // out, so an update stops it.
 
+const notSimulatedRule = "not-simulated"
+
+const dockerRemedy = `run real containers, with the line "` + recording.DockerHeader + `" above the first command`
+
 const unsimulatedRemedy = `it waits for %s, which cannot finish. %s.
 The ways out:
   - state that it succeeds, in a line above: ! %s
   - leave the pod out, as with helm test --filter '!name=NAME';
   - write "# pod-simulation: ready" below the file's header, which assumes that it succeeds;
-  - pass --kubeconfig for a cluster with real containers`
+  - ` + dockerRemedy
 
 // notSimulated matches what kubectl exec or run prints in place of a result. A recording of it would test nothing.
 var notSimulated = lazyregexp.New(`kuberow: .+ is not simulated`)
@@ -42,7 +46,7 @@ var abandoned = lazyregexp.New(`(?m)kuberow: .+ is not simulated\r?$`)
 const programRemedy = `That error is the simulator's, and a real container would not print it. The ways out:
   - use a program that is simulated; see kuberow docs simulation;
   - leave the command out;
-  - pass --kubeconfig for a cluster with real containers.`
+  - ` + dockerRemedy + "."
 
 // An object is a pod or Job. Without a name, it is all of them in a namespace.
 type object struct{ namespace, resource, name string }
@@ -132,7 +136,7 @@ func (s *session) stopAtUnsimulated(
 ) (_ context.Context, w *waitWatch, release func()) {
 	w = &waitWatch{reads: map[object]*reads{}, written: map[object]bool{}}
 	hasJob := slices.ContainsFunc(s.jobs, func(j *job) bool { return !j.exited })
-	if !s.Update || s.cluster.diagnose == nil || hasJob || step.Exit() != 0 {
+	if !s.Update || s.cluster.diagnose == nil || s.file.OnDocker || hasJob || step.Exit() != 0 {
 		return ctx, w, func() {}
 	}
 	ctx, stop := context.WithCancelCause(ctx)
@@ -201,6 +205,6 @@ func whyUnsimulated(pod *corev1.Pod) (reason, image string) {
 
 func (s *session) hasNoOtherProblem(ctx context.Context) bool {
 	report, err := s.cluster.diagnose(ctx)
-	isOther := func(f diagnose.Finding) bool { return f.Rule != "not-simulated" }
+	isOther := func(f diagnose.Finding) bool { return f.Rule != notSimulatedRule }
 	return err == nil && len(report.Waiting) == 0 && !slices.ContainsFunc(report.Findings, isOther)
 }

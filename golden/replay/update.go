@@ -23,7 +23,7 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	if err := f.CheckQuotes(); err != nil {
 		return err
 	}
-	mayPass := !d.conflicted && (p.Seed == "" || p.Seed == f.Seed) && !f.ChecksNothing()
+	mayPass := !d.conflicted && !d.isNewCase && f.Misfit == nil && (p.Seed == "" || p.Seed == f.Seed) && !f.ChecksNothing()
 	f.Seed = cmp.Or(p.Seed, f.Seed)
 	if f.LacksValues() {
 		if _, err := d.hasOriginal(); err != nil {
@@ -49,7 +49,7 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	}
 	if mayPass {
 		var exposesSecret bool
-		if report, exposesSecret = judge(f, first.run); len(report) == 0 && !exposesSecret {
+		if report, exposesSecret = judge(f, first.run); len(report) == 0 && !exposesSecret && !f.NeedsNewResults(first.run) {
 			// A mask of format 3 may span several names, which YAML cannot spell. Such a file is recorded again.
 			if err := first.keepResults(); !errors.Is(err, errNotRepeatable) {
 				return err
@@ -69,6 +69,9 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	}
 	merged.Adopt(f.Assertions(), runs) // the others were the recorder's summaries, and vary
 	first.stateAssumptions(merged)
+	if !first.cluster.disposable {
+		merged.ForgetFindings()
+	}
 	if err := first.save(merged, runs); err != nil {
 		return err
 	}
@@ -79,19 +82,25 @@ func (p *Replay) update(ctx context.Context, d *document) (err error) {
 	return nil
 }
 
-// keepResults is for a file that passes. It is rewritten only if it was converted, or its assumptions have changed.
+// keepResults is for a file that passes. It is rewritten only if it was converted, or its assumptions or findings
+// have changed.
 func (s *session) keepResults() error {
 	isCurrent := s.file.Origin.Format == recording.CurrentFormat
 	changed := s.stateAssumptions(s.file)
-	if changed || !isCurrent {
+	hasOtherFindings := s.file.RecordFindings([]*recording.Run{s.run})
+	if changed || hasOtherFindings || !isCurrent {
 		if err := s.save(s.file, []*recording.Run{s.run}); err != nil {
 			return err
 		}
 	}
-	if changed {
-		fmt.Fprintf(s.Out, "Updated the lines assume-success in %s.\n", s.document.path)
-	} else if isCurrent {
-		fmt.Fprintf(s.Out, "%s is up to date.\n", s.document.path)
+	s.printFindings(s.file)
+	switch {
+	case changed:
+		fmt.Fprintf(s.Out, "Updated the lines assume-success in %s.\n", s.document.title())
+	case isCurrent && hasOtherFindings:
+		fmt.Fprintf(s.Out, "Updated the findings in %s.\n", s.document.title())
+	case isCurrent:
+		fmt.Fprintf(s.Out, "%s is up to date.\n", s.document.title())
 	}
 	s.printStandIns()
 	return nil
@@ -100,25 +109,23 @@ func (s *session) keepResults() error {
 // save writes a file, once each run has passed a replay of its text.
 func (s *session) save(f *recording.File, runs []*recording.Run) error {
 	d := s.document
-	written, err := d.reparse(f)
+	original := ""
+	written, err := d.store(f, func(written *recording.File) error {
+		for _, run := range runs {
+			if report, _ := judge(written, run); len(report) > 0 {
+				return errUnstable(s.printable(report.Text("new", false)))
+			}
+		}
+		if !s.file.LacksValues() {
+			return nil
+		}
+		original = " The original is in " + d.path + originalSuffix + "."
+		return d.keepOriginal()
+	})
 	if err != nil {
 		return err
 	}
-	for _, run := range runs {
-		if report, _ := judge(written.file, run); len(report) > 0 {
-			return errUnstable(s.printable(report.Text("new", false)))
-		}
-	}
-	original := ""
-	if s.file.LacksValues() {
-		if err := d.keepOriginal(); err != nil {
-			return err
-		}
-		original = " The original is in " + d.path + originalSuffix + "."
-	}
-	if err := d.replaceWith(written); err != nil {
-		return err
-	}
+	f.Renumber(written)
 	d.printConverted(s.Out, original)
 	return nil
 }
@@ -144,8 +151,9 @@ func (s *session) printUpdate(merged *recording.File, runs int) {
 		fmt.Fprintln(s.Out, hashesNotice)
 	}
 	fmt.Fprint(s.Out, merged.LooseOutput(s.document.path))
+	s.printFindings(merged)
 	fmt.Fprintf(s.Out, "Updated %s with %s from %s. Review the changes before you commit them.\n",
-		s.document.path, ripple.Count(merged.Requests(), "request"), ripple.Count(runs, "run"))
+		s.document.title(), ripple.Count(merged.Requests(), "request"), ripple.Count(runs, "run"))
 	s.printCaveats(merged)
 }
 

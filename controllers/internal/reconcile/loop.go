@@ -70,6 +70,7 @@ type loop struct {
 	stopped     atomic.Bool               // by Runner.Stop
 	resumedAt   atomic.Int64              // the store's revision when Runner.Stop last let it go on
 	retryBefore [retryScopes]atomic.Int64 // see Runner.retried
+	keepsPhase  atomic.Bool               // see Runner.KeepPhases
 	mustBackOff atomic.Bool               // see Runner.BackOff
 
 	progress progress

@@ -36,6 +36,8 @@ type progress struct {
 
 	oldestFailure [retryScopes]int64 // see loop.oldestFailure
 
+	schedule schedule
+
 	turn  time.Time // when the last pass began that has ended
 	until time.Time // the loop sleeps, and has something to do by itself then; zero while it is awake
 }
@@ -71,6 +73,7 @@ func (l *loop) publish() {
 	l.progress.mu.Lock()
 	l.progress.acted, l.progress.open, l.progress.later = l.after, open, later
 	l.progress.oldestFailure = l.oldestFailure()
+	l.progress.schedule = l.schedule()
 	l.progress.mu.Unlock()
 	l.mu.Lock()
 	l.waking = false

@@ -43,7 +43,7 @@ func (l *loop) noteTimer(t time.Time) {
 func (l *loop) takeTimers() {
 	now := l.r.cfg.Clock.Now()
 	if l.c.Every > 0 && !l.tick.After(now) {
-		l.tick = now.Add(l.c.Every)
+		l.tick = l.nextTick(now)
 		if c := l.causes[Key{}]; c != nil && !l.isDue[Key{}] {
 			c.latest = guess(c.latest) // the interval has no connection with the last change
 		}

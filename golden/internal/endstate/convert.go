@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/util/json"
+
+	"kuberow/golden/internal/varying"
 )
 
 // A golden file of the first format lacks empty values, the order of named items, and whatever has a random name, so it
@@ -119,7 +121,7 @@ func isUnstated(d Difference) bool {
 var anyGenerated = strings.NewReplacer(
 	assigned, `(\d+(\.\d+){3}|[0-9a-f]*:[0-9a-f:]+|node-\d+|\w+://[\w-]+)`,
 	clusterCA, `(-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n|[\w+/=]{100,})`,
-	tokenVolume+`\*`, tokenVolume+`\w{5}`)
+	varying.TokenVolumePrefix+`\*`, varying.TokenVolumePrefix+`\w{5}`)
 
 // fitsLoosely allows for that format's placeholders. They went by a field's name, and not by its value's origin, so a
 // file hides some constants, and has some values that the server generates again for each test.

@@ -117,11 +117,7 @@ func (f *flattener) addMap(at string, m map[string]any) {
 	}
 	f.keys[at] = labels
 	for i, label := range labels {
-		if label == "" || strings.ContainsAny(label, "./ []") {
-			f.add(at+"["+label+"]", m[keys[i]])
-		} else {
-			f.add(strings.TrimPrefix(at+"."+label, "."), m[keys[i]])
-		}
+		f.add(fieldPath(at, label), m[keys[i]])
 	}
 }
 
@@ -190,10 +186,7 @@ func (f *flattener) labels(at string, keys []string) []string {
 
 func (f *flattener) scalar(at string, value any) any {
 	if strings.HasSuffix(at, ".observedGeneration") {
-		if value == f.generation {
-			return "<current>"
-		}
-		return "<outdated>"
+		return currency(value, f.generation)
 	}
 	if port, ok := value.(int64); ok && f.generated.nodePorts[port] && strings.HasSuffix(strings.ToLower(at), "port") {
 		return assigned

@@ -4,10 +4,14 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
 	"kuberow/internal/base/lazyregexp"
+
+	kjson "k8s.io/apimachinery/pkg/util/json"
+
+	"kuberow/golden/internal/varying"
 )
 
 // Placeholders for what the server generated.
@@ -17,12 +21,7 @@ const (
 	clusterCA = "<cluster CA>"
 )
 
-const tokenVolume = "kube-api-access-" // the prefix that the ServiceAccount admission plugin uses
-
-var (
-	timestamp = lazyregexp.New(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d)?`)
-	suffix    = lazyregexp.New(`^[bcdfghjklmnpqrstvwxz2456789]{5}$`) // that the server adds to a prefix
-)
+var timestamp = lazyregexp.New(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d)?`)
 
 // generated holds the values that the server or the clock produced in one run. The first write that contains a value
 // decides where it came from; later ones only copy it.
@@ -48,11 +47,8 @@ func setOnce[K comparable, V any](m map[K]V, key K, value V) {
 	}
 }
 
-// hasGeneratedName excludes objects that have both a name and a prefix, as the pods of a StatefulSet do.
 func (v *Version) hasGeneratedName() bool {
-	prefix := v.metadata.GenerateName
-	rest, found := strings.CutPrefix(v.metadata.Name, prefix[:min(len(prefix), 58)])
-	return prefix != "" && found && suffix().MatchString(rest)
+	return varying.IsGeneratedName(v.metadata.Name, v.metadata.GenerateName)
 }
 
 // learn ignores decoding errors, because a custom resource may share its name with a built-in one.
@@ -61,10 +57,8 @@ func (g *generated) learn(v *Version) {
 		setOnce(g.clock, text, fromClock(text, v))
 	}
 	switch v.resource() {
-	case "pods":
-		g.learnPod(v)
-	case "services":
-		g.learnService(v)
+	case "pods", "services":
+		g.learnAssigned(v)
 	case "nodes":
 		g.learnNode(v)
 	case "secrets":
@@ -99,70 +93,36 @@ func (g *generated) assign(value string, byServer bool) {
 	}
 }
 
-func (g *generated) learnPod(v *Version) {
-	type container struct{ ContainerID string }
-	var pod struct {
-		Spec struct {
-			NodeName string
-			Volumes  []struct{ Name string }
-		}
-		Status struct {
-			PodIPs                                                               []struct{ IP string }
-			ContainerStatuses, InitContainerStatuses, EphemeralContainerStatuses []container
-		}
-	}
-	_ = json.Unmarshal(v.Value, &pod)
-	for _, volume := range pod.Spec.Volumes {
-		if rest, found := strings.CutPrefix(volume.Name, tokenVolume); found && suffix().MatchString(rest) {
-			g.words[volume.Name] = tokenVolume + "*"
-		}
-	}
-	if pod.Spec.NodeName != "" {
-		setOnce(g.scheduled, v.metadata.UID, v.Author == Server || v.Setup)
-	}
-	byNode := v.Author == Server || v.Setup
-	for _, address := range pod.Status.PodIPs {
-		g.assign(address.IP, byNode)
-	}
-	status := pod.Status
-	for _, list := range [][]container{
-		status.ContainerStatuses, status.InitContainerStatuses, status.EphemeralContainerStatuses,
-	} {
-		for _, c := range list {
-			g.assign(c.ContainerID, byNode)
-		}
-	}
-}
-
-// learnService relies on the allocators running after field management: no manager owns what they fill in.
-func (g *generated) learnService(v *Version) {
-	var service struct {
-		Spec struct {
-			ClusterIPs          []string
-			HealthCheckNodePort int64
-			Ports               []struct {
-				Port, NodePort int64
-				Protocol       string
+// learnAssigned relies on the allocators running after field management: no manager owns what they fill in.
+func (g *generated) learnAssigned(v *Version) {
+	var object map[string]any
+	_ = kjson.Unmarshal(v.Value, &object)
+	byServer := v.Author == Server || v.Setup
+	for _, found := range varying.FindAssigned(object) {
+		switch found.Role {
+		case varying.TokenVolume:
+			g.words[found.Value] = varying.TokenVolumePrefix + "*"
+		case varying.NodeName:
+			setOnce(g.scheduled, v.metadata.UID, byServer)
+		case varying.ContainerID:
+			g.assign(found.Value, byServer)
+		case varying.Address: // learnNode finds those of nodes
+			if found.Parent == "podIPs" || found.Parent == "ingress" {
+				g.assign(found.Value, byServer)
 			}
+		case varying.ClusterIP:
+			g.assign(found.Value, !v.managed("f:spec", "f:clusterIP") && !v.managed("f:spec", "f:clusterIPs"))
+		case varying.NodePort:
+			path := []string{"f:spec", "f:" + found.Field}
+			if found.Parent == "ports" {
+				item := fmt.Sprintf(`k:{"port":%v,"protocol":%q}`, found.Holder["port"], found.Holder["protocol"])
+				path = slices.Insert(path, 1, "f:ports", item)
+			}
+			port, _ := found.Holder[found.Field].(int64)
+			setOnce(g.nodePorts, port, !v.managed(path...))
 		}
-		Status struct {
-			LoadBalancer struct{ Ingress []struct{ IP string } }
-		}
-	}
-	_ = json.Unmarshal(v.Value, &service)
-	for _, address := range service.Spec.ClusterIPs {
-		g.assign(address, !v.managed("f:spec", "f:clusterIP") && !v.managed("f:spec", "f:clusterIPs"))
-	}
-	setOnce(g.nodePorts, service.Spec.HealthCheckNodePort, !v.managed("f:spec", "f:healthCheckNodePort"))
-	for _, port := range service.Spec.Ports {
-		item := fmt.Sprintf(`k:{"port":%d,"protocol":%q}`, port.Port, port.Protocol)
-		setOnce(g.nodePorts, port.NodePort, !v.managed("f:spec", "f:ports", item, "f:nodePort"))
 	}
 	delete(g.nodePorts, 0)
-	delete(g.words, "None")
-	for _, ingress := range service.Status.LoadBalancer.Ingress {
-		g.assign(ingress.IP, v.Author == Server || v.Setup)
-	}
 }
 
 // managed reports whether a client has set the field at a path of managedFields.

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kuberow/golden/internal/varying"
 )
 
 // A workload generates a random end state. Its shape depends on one seed, and is the same in every run. Its noise
@@ -123,7 +125,7 @@ func (w *workload) writes() []string {
 	uid := "uid-" + w.random()
 	address := fmt.Sprint("10.96.0.", w.noise.IntN(2)) // the clean runs often agree by chance
 	pod := "p-" + w.random()
-	volume := tokenVolume + w.random()
+	volume := varying.TokenVolumePrefix + w.random()
 	now := today.Add(time.Duration(w.noise.IntN(2)) * time.Second).Format(time.RFC3339)
 	w.references = []string{namespace, uid, address, pod, volume, now}
 	prelude := []string{

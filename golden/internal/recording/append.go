@@ -63,7 +63,7 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 	defer run.mu.Unlock()
 	run.recall(f)
 	run.secrets.learnFlags(words)
-	m := &merger{withheld: &withheld{}}
+	m := &merger{withheld: &withheld{}, unordered: map[string][]string{}}
 	for _, match := range numberedSecret().FindAllStringSubmatch(f.String(), -1) {
 		number, _ := strconv.Atoi(match[2]) // 0 if it has none
 		m.withheld.last = max(m.withheld.last, number)
@@ -73,13 +73,14 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 	for i, word := range words[1:] {
 		words[i+1] = m.withheld.replace(hideInArgument(word, secrets))
 	}
+	f.ForgetFindings()
 	step := &Step{Command: join(words), prose: f.trailer}
 	f.Steps = append(f.Steps, step)
 	f.salt = f.saltForUpdate()
 	hasher := &masker{run: run, salt: f.salt}
 	m.withheld.hashes = each(m.withheld.hashes, hasher.salted)
 	m.withheld.kept = hasher.hashesInInput()
-	step.result = m.result([]*result{run.result(run.current(), f.salt, f.rules, nil)})
+	step.result = m.result([]*result{run.result(run.current(), f, f.rules, nil)})
 	f.trailer = nil
 }
 
@@ -87,10 +88,10 @@ func (f *File) Append(run *Run, words []string, join func([]string) string) {
 func (r *Run) recall(f *File) {
 	for _, s := range f.Steps {
 		for _, q := range s.requests {
-			r.secrets.publish(q.route(), r.began)
+			r.secrets.publish(q.route()+"/"+q.nameInBody(), r.began)
 			for _, l := range q.sent {
 				keepEarliest(r.chosen.sent, l.text, r.began)
-				if l.key == "metadata.name" || strings.HasSuffix(l.key, ".image") {
+				if strings.HasSuffix(l.key, ".image") {
 					r.secrets.publish(l.text, r.began)
 				}
 			}
@@ -142,9 +143,7 @@ func (f *File) written() (all []target) {
 		for _, r := range s.requests {
 			_, path, _ := strings.Cut(r.route(), " ")
 			t := parsePath(path)
-			if t.name == "" {
-				t.name = r.field("metadata.name")
-			}
+			t.name = r.name()
 			if r.isWrite() && t.name != "" {
 				all = append(all, t)
 			}

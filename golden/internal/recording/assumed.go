@@ -38,7 +38,7 @@ func (f *File) Assumes(image string) bool {
 // AssumeWritten is for commands that ran on the user's own server, which does not show what replay's simulator can
 // run. It adds the images of the init containers and hooks that the commands have written.
 func (f *File) AssumeWritten(isHelmTest func(hook string) bool) {
-	if f.Simulation == readyMode {
+	if f.Simulation == readyMode || f.OnDocker {
 		return
 	}
 	for _, s := range f.Steps {

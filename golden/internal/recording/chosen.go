@@ -3,8 +3,8 @@ package recording
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
-	"net/netip"
 	"strings"
 	"time"
 
@@ -33,6 +33,13 @@ func newChosen() chosen {
 	return chosen{
 		words: map[string]choice{}, nodes: map[string]time.Time{}, stamps: map[string]time.Time{},
 		versions: map[string]bool{}, sent: map[string]time.Time{}, created: map[string]int{},
+	}
+}
+
+func (c *chosen) clone() chosen {
+	return chosen{
+		words: maps.Clone(c.words), nodes: maps.Clone(c.nodes), stamps: maps.Clone(c.stamps),
+		versions: maps.Clone(c.versions), sent: c.sent, created: c.created,
 	}
 }
 
@@ -94,12 +101,6 @@ func (r response) choose(value, prefix, placeholder string) {
 	}
 }
 
-func (r response) chooseAddress(value, placeholder string) {
-	if address, err := netip.ParseAddr(value); err == nil && !address.IsLoopback() {
-		r.choose(value, "", placeholder)
-	}
-}
-
 func (r response) learnBuild(version any) {
 	for _, key := range []string{"gitVersion", "gitCommit", "buildDate", "goVersion", "platform"} {
 		r.choose(stringAt(version, key), "", soft("build", stringAt(version, key)))
@@ -125,18 +126,17 @@ func (r response) learnObject(o any, kind string) {
 		walk("", o, r.learnStamp)
 		fallthrough
 	case "Pod", "Service", "Endpoints", "EndpointSlice", "Ingress":
-		walk("", o, func(key string, v any) { r.learnAssigned(key, v, name) })
+		for _, found := range varying.FindAssigned(o) {
+			r.learnAssigned(found.Role, found.Value, name)
+		}
 	}
 }
 
-// generatedSuffix matches what the server appends to a prefix.
-var generatedSuffix = lazyregexp.New(`^[bcdfghjklmnpqrstvwxz2456789]{5}$`)
+var numberedSuffix = lazyregexp.New(`<suffix:\d+>`)
 
 func (r response) learnName(name, prefix string) {
-	const longestPrefix = 58
-	prefix = prefix[:min(len(prefix), longestPrefix)]
-	if suffix, found := strings.CutPrefix(name, prefix); found && prefix != "" && generatedSuffix().MatchString(suffix) {
-		r.choose(name, prefix, "<suffix>")
+	if varying.IsGeneratedName(name, prefix) {
+		r.choose(name, name[:len(name)-len("xxxxx")], "<suffix>")
 	}
 }
 
@@ -187,27 +187,21 @@ func (r response) learnStamp(_ string, v any) {
 	}
 }
 
-// learnAssigned takes a field or a table's column, of the object with the given name.
-func (r response) learnAssigned(key string, v any, name string) {
-	value, ok := scalarText(v)
-	if !ok {
-		return
-	}
-	switch key {
-	case "clusterIP", "clusterIPs", "Cluster-IP":
-		r.chooseAddress(value, "<ip of "+name+">")
-	case "podIP", "hostIP", "ip", "addresses", "IP", "External-IP", "Address":
-		r.chooseAddress(value, "<ip>")
-	case "nodePort", "healthCheckNodePort":
+// learnAssigned takes a value of the object with the given name.
+func (r response) learnAssigned(role varying.Role, value, name string) {
+	switch role {
+	case varying.ClusterIP:
+		r.choose(value, "", "<ip of "+name+">")
+	case varying.Address:
+		r.choose(value, "", "<ip>")
+	case varying.NodePort:
 		r.choose(value, "", nodePortOf+name+">")
-	case "containerID":
+	case varying.ContainerID:
 		r.choose(value, "", "<container>")
-	case "nodeName", "Node":
-		if value != "" && value != "<none>" {
-			keepEarliest(r.nodes, value, r.at)
-		}
-	case "name":
-		r.learnName(value, "kube-api-access-")
+	case varying.NodeName:
+		keepEarliest(r.nodes, value, r.at)
+	case varying.TokenVolume:
+		r.learnName(value, varying.TokenVolumePrefix)
 	}
 }
 
@@ -246,9 +240,9 @@ func (r response) learnCell(column any, text, name string) {
 		r.learnHashesIn(text)
 	case "Endpoints":
 		for _, address := range addressInCell().FindAllString(text, -1) {
-			r.chooseAddress(address, "<ip>")
+			r.learnAssigned(varying.RoleOf("IP", address), address, name)
 		}
 	default:
-		r.learnAssigned(heading, text, name)
+		r.learnAssigned(varying.RoleOf(heading, text), text, name)
 	}
 }

@@ -12,9 +12,9 @@ import (
 func (f *File) Compare(run *Run) Report {
 	c := f.compare(run.results(f))
 	if c.newMethod {
-		return c.report.fieldsFirst()
+		return append(c.report.fieldsFirst(), f.newFindings(run)...)
 	}
-	return c.report.summarized()
+	return append(c.report.summarized(), f.newFindings(run)...)
 }
 
 // BackgroundState reports whether the current command has recorded background writes, and whether all have happened.
@@ -93,14 +93,16 @@ func (c *comparison) requests(step *Step, want, got []*request) {
 	for _, w := range want {
 		switch {
 		case changed[w] && sent[w] == nil:
-			c.add(w.head.number, w.title()+" was recorded but not sent", single(removed+w.head.marked(">")))
+			missing, _ := w.outcomes()
+			c.add(w.head.number, w.title()+missing, single(removed+w.headLine()))
 		case changed[w]:
 			c.add(w.head.number, w.title(), c.explain(w, sent[w]))
 		}
 	}
 	for _, g := range got {
 		if c.recorded[g] == nil && !c.tolerates(g) {
-			c.add(step.Line, g.title()+" was sent but not recorded", single(prefixed(added, g.lines())...))
+			_, unexpected := g.outcomes()
+			c.add(step.Line, g.title()+unexpected, single(prefixed(added, g.lines())...))
 		}
 	}
 	if len(c.report) > before {
@@ -143,12 +145,12 @@ func (c *comparison) explain(w, g *request) []change {
 }
 
 func (c *comparison) takeEqual(w *request, got []*request) *request {
-	name := w.field("metadata.name")
+	name := w.nameInBody()
 	for _, g := range got {
 		if c.recorded[g] != nil || g.background != w.background || !fits(w.head, g.head) {
 			continue
 		}
-		if other := g.field("metadata.name"); other != name && isPlainKey(name+other) { // a shortcut
+		if other := g.nameInBody(); other != name && isPlainKey(name+other) { // a shortcut
 			continue
 		}
 		trial := maps.Clone(c.bindings)
@@ -182,8 +184,11 @@ func (c *comparison) takeSimilar(w *request, got []*request, identify func(*requ
 	return best
 }
 
-// tolerates accepts a read that an event may have prompted, if any command is known to send it.
+// tolerates accepts a routine read of Helm, and a read that an event may have prompted, if any command is known to send it.
 func (c *comparison) tolerates(g *request) bool {
+	if g.routine {
+		return true
+	}
 	if !g.head.optional || !g.exchange.succeeded() && !g.exchange.isStale() {
 		return false
 	}

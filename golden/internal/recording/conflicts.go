@@ -71,6 +71,7 @@ func conflictSide(text string, marker byte) (string, error) {
 // handwritten returns the settings, commands, rules, exit statuses, comments and assertions.
 func (f *File) handwritten() []string {
 	all := []string{shellHeader + f.Shell, simulationHeader + f.Simulation, seedHeader + f.Seed}
+	all = append(all, f.ownSettings()...)
 	addComments := func(lines ...line) {
 		for _, l := range lines {
 			all = append(all, each(l.comments, strings.TrimSpace)...) // each format indents them differently
@@ -88,6 +89,12 @@ func (f *File) handwritten() []string {
 			}
 		}
 		addComments(s.output...)
+	}
+	addComments(f.findings...)
+	for _, s := range f.sections {
+		if c, err := f.Case(s.name); err == nil {
+			all = slices.Concat(all, s.comments, slices.DeleteFunc(c.handwritten(), func(text string) bool { return slices.Contains(all, text) }))
+		}
 	}
 	return slices.DeleteFunc(append(all, f.trailer...), func(text string) bool { return text == "" })
 }

@@ -35,7 +35,8 @@ func (p *parser) convert() {
 	if p.format < OneShellFormat {
 		p.convertShells()
 	}
-	if p.format < CurrentFormat && f.Simulation != readyMode {
+	f.findingsUnknown = f.findingsUnknown || p.format < CurrentFormat
+	if p.format < CurrentFormat && f.Simulation != readyMode && !f.OnDocker {
 		f.Assumed = []string{"*"}
 	}
 }

@@ -247,6 +247,9 @@ func (m *masker) child(path, key string) string {
 func (m *masker) value(key string, v any) line {
 	switch v := v.(type) {
 	case secretValue:
+		if m.run.secrets.readable && !isPacked(v.plain) {
+			return m.line(key, v.plain)
+		}
 		return line{key: key, text: m.secret(v.plain), raw: v.plain, secret: true, masker: m}
 	case string:
 		if key == "spec.nodeName" {

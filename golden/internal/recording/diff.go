@@ -36,14 +36,18 @@ func diffRequest(want, got *request, b varying.Bindings, fields fieldDiffer) []c
 				got.method() + strings.TrimPrefix(got.head.text, got.route())
 		}
 	}
-	diff = append(diff, fields(want.sent, foldedLike(want.sent, settingsLike(want.sent, got.sent)), b)...)
+	sent := foldedLike(want.sent, settingsLike(want.sent, got.sent))
+	if hasKey(want.sent, releaseKey) {
+		sent = foldRelease(sent)
+	}
+	diff = append(diff, fields(want.sent, orderedLike(want, sent), b)...)
 	if !fitsStatus(want.status, got.status) {
 		diff = append(diff, single(removed+"< "+want.status, added+"< "+got.status)...)
 	}
 	diff = append(diff, diffFields(want.answer, answerLike(want, got), b)...)
 	for _, assertion := range want.assertions {
 		if lines := diffAssertion(assertion, got, b); lines != nil {
-			diff = append(diff, change{lines: lines, line: assertion.number})
+			diff = append(diff, change{lines: append(lines, assertionNote), line: assertion.number})
 		}
 	}
 	return diff
@@ -75,16 +79,6 @@ func answerLike(want, got *request) []line {
 		}
 	}
 	return answer
-}
-
-func diffAssertion(want line, got *request, b varying.Bindings) []string {
-	for _, l := range got.body() {
-		if dotted(l.key) == dotted(want.key) {
-			l.key = want.key
-			return diffLine(want, l, b, line.fieldLines)
-		}
-	}
-	return append(prefixed(removed, want.fieldLines()), "  The response has no such field.")
 }
 
 func diffLine(want, got line, b varying.Bindings, show func(line) []string) []string {

@@ -23,8 +23,9 @@ type Exchange struct {
 	Mutated        []string // the dotted paths that admission changed, if the server reports them
 
 	target
-	mayWait    bool // it watches a resource of which its command addresses an object
-	afterWatch bool // its command had started a watch, so events may have prompted it
+	mayWait    bool      // it watches a resource of which its command addresses an object
+	awaited    time.Time // of a write: when its command next read the object; zero if it never did
+	afterWatch bool      // its command had started a watch, so events may have prompted it
 }
 
 type object = map[string]any

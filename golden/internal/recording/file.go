@@ -18,6 +18,7 @@ import (
 
 	"kuberow/golden/internal/varying"
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/walkthrough/inspect/predicate"
 )
 
 // A File is a list of commands and their expected results. docs/wire-reference.md describes its syntax.
@@ -25,6 +26,11 @@ type File struct {
 	Shell            string   // empty for the default
 	Simulation, Seed string   // of the cluster; empty for the default
 	Assumed          []string // see assumed.go
+	OnDocker         bool     // the pods run as real containers
+	Readable         bool     // see secrets_readable.go
+	CasePatterns     []string // see cases.go
+	BaseCase         string
+	Misfit           error // of a case whose section no longer fits the base case
 	Origin           Origin
 	Steps            []*Step
 
@@ -33,6 +39,11 @@ type File struct {
 	kubectls []string // the versions for which a file of format 1 or 2 has statements
 	trailer  []string // comments after the last command
 	rules    rules    // for all commands; their text is in the first step's prose
+	sections []section
+
+	findings         []line // see findings.go
+	findingsUnknown  bool
+	comparesRequests bool // see hasControllersRequests
 }
 
 // A Step is one command. The user writes everything but its result.
@@ -76,12 +87,14 @@ type request struct {
 	answer      []line   // the server's warnings, its error, and what it changed
 	assertions  []line   // on the response's body; the user writes them
 	aboveStatus []string // comments
+	unordered   []string // see unordered.go
 	background  bool
 	barrier     bool // in a file: this write and later ones start after the earlier ones
 
 	base []line // while a file is written: see like_write.go
 
 	exchange *Exchange     // in a run
+	routine  bool          // in a run: see helm.go
 	body     func() []line // in a run: all fields of the response
 	samples  []*request    // in a merged file: one per run, or nil where the run lacked it
 }
@@ -93,6 +106,8 @@ type line struct {
 	optional  bool
 	parts     varying.Pattern // of a secret that varies in part, with hashes for the rest
 	traits    []string        // in a file: see traits.go
+
+	test predicate.Test // of an assertion that has operators
 
 	number   int      // in the file
 	comments []string // above it
@@ -123,7 +138,7 @@ func (r *request) field(key string) string {
 
 // title identifies a request among those of its command.
 func (r *request) title() string {
-	name := r.field("metadata.name") + r.field("metadata.generateName")
+	name := r.nameInBody() + r.field("metadata.generateName")
 	if name != "" && strings.HasPrefix(r.head.text, http.MethodPost) {
 		return r.route() + " (" + name + ")"
 	}
@@ -141,8 +156,8 @@ func (r *request) class() string {
 func (r *request) object() string {
 	method, _, _ := strings.Cut(r.route(), " ")
 	t := r.target()
-	name := cmp.Or(t.name, r.field("metadata.name"))
-	if name == "" || !slices.Contains([]string{http.MethodPost, http.MethodPut, http.MethodPatch}, method) {
+	name := cmp.Or(t.name, r.nameInBody())
+	if name == "" || !slices.Contains([]string{http.MethodPost, http.MethodPut, http.MethodPatch, objectMethod}, method) {
 		return ""
 	}
 	return strings.Join([]string{t.group, t.namespace, t.resource, name, t.subresource}, " ")
@@ -173,6 +188,13 @@ func (f *File) ChecksNothing() bool {
 		}
 	}
 	return true
+}
+
+// NeedsNewResults reports whether an update must record a file again although it passes.
+func (f *File) NeedsNewResults(run *Run) bool {
+	probe := *f
+	gainsFinding := probe.RecordFindings([]*Run{run}) && len(probe.findings) > 0 // whose name may be random
+	return f.comparesRequests || gainsFinding || run.secrets.readable && f.HasHashes()
 }
 
 // Failures counts the commands that are recorded as failing.

@@ -83,10 +83,10 @@ func TestHandwrittenLayoutIsNormalized(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"empty file", "", nested},
 		{"no blank line", putHead + okStatus, nested + "$ client\n\n> PUT /a\n" + okStatus},
-		{"indented setting of format 3", flatHeader + "  # deterministic: 1", converted + "# deterministic: 1\n"},
+		{"indented setting of format 3", flatHeader + "  # deterministic: 1", converted + "# deterministic: 1\n" + unknownFindings + "\n"},
 		{
 			"body of format 3", flatHeader + "$ a\n> PUT /a\n    in the background\n    a.b: 1\n" + okStatus,
-			converted + "$ a\n\n> PUT /a\n    (background): true\n    a:\n      b: 1\n" + okStatus,
+			converted + unknownFindings + "\n$ a\n\n> PUT /a\n    (background): true\n    a:\n      b: 1\n" + okStatus,
 		},
 	} {
 		if got := parse(t, c.text).String(); got != c.want {

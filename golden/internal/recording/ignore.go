@@ -73,7 +73,7 @@ func compileGlob(glob, suffix string) (*regexp.Regexp, error) {
 func (all rules) match(kind, route, subject string) bool {
 	return slices.ContainsFunc(all, func(r rule) bool {
 		return r.kind == kind &&
-			(r.route == nil || r.route.MatchString(route)) &&
+			(r.route == nil || slices.ContainsFunc(routes(route), r.route.MatchString)) &&
 			(r.subject == nil || r.subject.MatchString(subject))
 	})
 }
@@ -84,7 +84,7 @@ func (f *File) Ignores(s *Step, route string) bool { return f.rulesOf(s).match("
 // apply returns a copy of a result without what is ignored. Statuses and assertions always count.
 func (all rules) apply(r result) *result {
 	r.output = withoutLines(r.output, func(l line) bool {
-		return isCanceledRead(l) || len(all) > 0 &&
+		return isCanceledRead(l) || isJobNotice(l) || len(all) > 0 &&
 			(all.match("output", "", squeeze(l.text)) || l.raw != "" && all.match("output", "", squeeze(l.raw)))
 	})
 	var kept []*request

@@ -1,7 +1,6 @@
 package recording
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -37,7 +36,7 @@ func (r *request) reference() string {
 		return ""
 	}
 	t := r.target()
-	return strings.TrimSuffix(t.resource+"/"+cmp.Or(t.name, r.field("metadata.name"))+"/"+t.subresource, "/")
+	return strings.TrimSuffix(t.resource+"/"+r.name()+"/"+t.subresource, "/")
 }
 
 func (r *request) target() target {
@@ -86,7 +85,7 @@ func (b *bodies) read(r *request, text []string) (comments []string, err error) 
 			r.head.number+1+first, mostInherited)
 	}
 	text[first] = ""
-	r.sent, comments, err = readEdits(base, text, r.head.number)
+	r.sent, comments, err = readEdits(each(base, asInherited), text, r.head.number)
 	return comments, err
 }
 
@@ -103,7 +102,7 @@ func asInherited(l line) line {
 
 // readEdits applies lines to a body, one after the other. above is the number of the line before them.
 func readEdits(base []line, text []string, above int) (fields []line, comments []string, err error) {
-	fields = each(base, asInherited)
+	fields = slices.Clone(base)
 	p := &parser{lines: text}
 	afterField := false
 	for p.number < len(text) && err == nil {

@@ -27,10 +27,10 @@ func (r *request) writeBody(fields []line) []string {
 	if len(r.base) == 0 || !isUnresolved && (len(fields) < 2 || hasKey(r.base, likeKey)) {
 		return writeYAML(fields)
 	}
-	d := &differ{was: r.base, now: fields}
+	d := &differ{was: each(r.base, asInherited), now: fields}
 	d.compare(newTree(d.was), newTree(d.now), "")
 	edits := prefixed(indent, d.lines)
-	if !isUnresolved && (2*d.edits >= len(fields) || d.edits > mostEdits || !restores(r.base, edits, fields)) {
+	if !isUnresolved && (2*d.edits >= len(fields) || d.edits > mostEdits || !restores(d.was, edits, fields)) {
 		return writeYAML(fields)
 	}
 	return append([]string{indent + likeKey + ": " + quoteIfNeeded(r.reference())}, edits...)
@@ -67,7 +67,7 @@ func (d *differ) compare(was, now *tree, key string) {
 	switch {
 	case now.isLeaf():
 		l := d.now[now.line]
-		if was == nil || !was.isLeaf() || len(l.comments) > 0 || !sameValue(asInherited(d.was[was.line]), l) {
+		if was == nil || !was.isLeaf() || len(l.comments) > 0 || !sameValue(d.was[was.line], l) {
 			comments := each(l.comments, func(text string) string { return strings.TrimSpace(asComment(text)) })
 			d.add(slices.Concat(comments, l.fieldLines(), prefixed(traitComment, l.traits))...)
 		}

@@ -77,12 +77,8 @@ func hasText(p varying.Pattern) bool {
 // LooseOutput returns warnings about the new lines of a merged file that may hide a verdict, or "" if there are none.
 // A random value in a constant text, or one that also appears elsewhere, is no verdict.
 func (f *File) LooseOutput(name string) string {
-	written, err := f.reparse()
-	if err != nil {
-		return ""
-	}
 	uses := map[string]int{}
-	for l := range written.recordedLines {
+	for l := range f.recordedLines {
 		for _, hole := range l.numberedHoles() {
 			uses[hole]++
 		}
@@ -94,7 +90,7 @@ func (f *File) LooseOutput(name string) string {
 		})
 	}
 	var warnings []string
-	for _, s := range written.Steps {
+	for _, s := range f.Steps {
 		for i := 0; i < len(s.output); i++ {
 			l := s.output[i]
 			if l.samples == nil || !isLoose(l) {

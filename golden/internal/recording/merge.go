@@ -16,6 +16,7 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	merged := *f
 	merged.clients = runs[0].clients(nil)
 	merged.salt = f.saltForUpdate()
+	merged.comparesRequests = false
 	var results [][]*result
 	for _, run := range runs {
 		results = append(results, run.results(&merged))
@@ -24,9 +25,14 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 	for got, was := range recorded {
 		keepWhole(was, got)
 	}
-	m := &merger{recorded: recorded}
+	m := &merger{recorded: recorded, unordered: map[string][]string{}}
 	if !hashes {
 		m.withheld = &withheld{kept: runs[0].keptHashes(merged.salt)}
+	}
+	for n := range results[0] { // a later command may show that a list is unordered
+		for _, r := range pairRuns(each(results, func(run []*result) *result { return run[n] })) {
+			m.sortUnordered(r)
+		}
 	}
 	merged.Steps = nil
 	n := 0
@@ -47,7 +53,18 @@ func (f *File) Merge(runs []*Run, hashes bool) (*File, error) {
 		}
 	}
 	merged.keepNumbers(f)
+	merged.RecordFindings(runs)
 	return merged.reparse()
+}
+
+// Renumber takes the line numbers of the commands and their output from the same file, as it was written.
+func (f *File) Renumber(written *File) {
+	for i, s := range f.Steps {
+		s.Line = written.Steps[i].Line
+		for j := range min(len(s.output), len(written.Steps[i].output)) {
+			s.output[j].number = written.Steps[i].output[j].number
+		}
+	}
 }
 
 // reparse returns the file with the line numbers of its text. It keeps the shared rules and the samples of the output.
@@ -79,6 +96,9 @@ type merger struct {
 	withheld  *withheld // nil if hashes may be stored
 	shaped    []string  // the numbered holes whose shapes are recorded
 	limited   []string  // likewise for their limits
+	timed     []string  // see repeatsFormat
+
+	unordered map[string][]string // by object
 
 	recorded map[*request]*request // by the request of the first run
 }
@@ -86,6 +106,10 @@ type merger struct {
 func (m *merger) result(runs []*result) result {
 	merged := result{exit: runs[0].exit}
 	for _, r := range arrange(pairRuns(runs)) {
+		if m.isRoutine(r) {
+			continue
+		}
+		m.sortUnordered(r)
 		m.fill(r)
 		merged.requests = append(merged.requests, r)
 	}
@@ -111,7 +135,7 @@ func (m *merger) fill(r *request) {
 	statuses := each(samples, func(s *request) string { return s.status })
 	slices.Sort(statuses)
 	r.status = strings.Join(slices.Compact(statuses), " or ")
-	sent := each(samples, func(s *request) []line { return s.sent })
+	sent := each(samples, func(s *request) []line { return foldRelease(s.sent) })
 	if m.withheld == nil {
 		sent = agreedSettings(sent)
 	}

@@ -101,9 +101,20 @@ func precedes(a, b *request) bool {
 	return true
 }
 
+// awaits reports whether every run read the object of one write before it began the next.
+func awaits(a, b *request) bool {
+	for run, first := range a.samples {
+		second := b.samples[run]
+		if first == nil || second == nil || first.exchange.awaited.IsZero() || second.exchange.Began.Before(first.exchange.awaited) {
+			return false
+		}
+	}
+	return true
+}
+
 // groupWrites splits writes where every run finished the earlier ones before it began the later ones. Adjacent writes
-// of one class stay together unless they repeat an object, because clients often send those concurrently or in a
-// map's order, which a few runs may not show.
+// of one class stay together unless they repeat an object or have a wait between them, because clients often send those
+// concurrently or in a map's order, which a few runs may not show.
 func groupWrites(writes []*request) (groups [][]*request) {
 	start := 0
 	overlap := 0 // the last write that one of those so far does not precede
@@ -111,7 +122,7 @@ func groupWrites(writes []*request) (groups [][]*request) {
 	for i, w := range writes {
 		sample := w.present()[0]
 		o := sample.exchange.object()
-		if i > overlap && (objects[o] || sample.class() != writes[i-1].present()[0].class()) {
+		if i > overlap && (objects[o] || sample.class() != writes[i-1].present()[0].class() || awaits(writes[i-1], w)) {
 			groups = append(groups, writes[start:i])
 			start = i
 			clear(objects)

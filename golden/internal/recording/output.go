@@ -33,6 +33,15 @@ func isCanceledRead(l line) bool {
 		strings.Contains(l.text, "context canceled")
 }
 
+// jobNotice matches what bash prints about a job that a signal has ended, and about the rest of its pipeline.
+var jobNotice = lazyregexp.New(`^(?:\S+: line \d+: +(?:\d+|<varies[:\d]*>) (?:Hangup|Interrupt|Quit|Killed|Terminated)\b|` +
+	` {5,}\d+ (?:(?:Hangup|Interrupt|Quit|Killed|Terminated)\b.* | {20,})\| )`)
+
+// isJobNotice applies to both sides too. A notice has a process ID, and comes with whichever command is running.
+func isJobNotice(l line) bool {
+	return (strings.Contains(l.text, ": line ") || strings.HasPrefix(l.text, "     ")) && jobNotice().MatchString(l.text)
+}
+
 // output describes what the command printed. Warnings are left out, because they are compared with their requests.
 func (m *masker) output() (lines []line) {
 	for _, e := range m.command.exchanges {

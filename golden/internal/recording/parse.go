@@ -36,24 +36,37 @@ func parseText(text string, mixed bool) (*File, error) {
 
 func (p *parser) parse() error {
 	for p.number < len(p.lines) {
-		if err := p.line(p.next()); err != nil {
-			return fmt.Errorf("line %d: %w", p.number, err)
-		}
-		if p.format >= NestedFormat && p.request != nil && p.request.head.number == p.number {
-			if err := p.body(); err != nil {
-				return err
-			}
+		if err := p.lineAndBody(p.next()); err != nil {
+			return err
 		}
 	}
+	p.file.trailer = p.prose
+	return p.finish()
+}
+
+func (p *parser) lineAndBody(text string) error {
+	if err := p.line(text); err != nil {
+		return fmt.Errorf("line %d: %w", p.number, err)
+	}
+	if p.format >= NestedFormat && p.request != nil && p.request.head.number == p.number {
+		return p.body()
+	}
+	return nil
+}
+
+func (p *parser) finish() error {
+	p.file.comparesRequests = p.file.hasControllersRequests()
 	for _, s := range p.file.Steps {
 		for _, r := range s.requests {
+			if r.isObject() {
+				r.status = objectStatus
+			}
 			if r.status == "" {
 				return fmt.Errorf(`line %d: the request has no response, such as "< 200 OK"`, r.head.number)
 			}
 		}
 	}
-	p.file.trailer = p.prose
-	return nil
+	return p.file.checkSettings()
 }
 
 type parser struct {
@@ -87,13 +100,17 @@ func (p *parser) line(text string) error {
 		return p.comment(text)
 	case mark == "$" || mark == "!":
 		return p.command(mark, rest)
+	case mark == caseMark && rest != "":
+		return p.sections()
+	case mark == findingMark || mark == findingMark+"?":
+		return p.finding(mark, rest)
 	case mark == "ignore":
 		return p.ignore(text)
 	case p.format < OneShellFormat && p.step != nil && p.step.Line == p.number-1 && strings.IndexAny(mark, "|?") != 0 &&
 		!script.IsComplete(p.step.Runnable()):
 		return fmt.Errorf("in format %d, a command must fit on one line; run kuberow replay --update before you add one "+
 			"that does not", p.format)
-	case !slices.Contains([]string{"", ">", ">?", "<", "|", "|?", "?"}, mark) && text != anyOrderLine:
+	case !slices.Contains([]string{"", ">", ">?", "=", "=?", "<", "|", "|?", "?"}, mark) && text != anyOrderLine:
 		return fmt.Errorf("expected a line that starts with #, $, !, >, <, |, ?, ignore or a space, got %.80q", text)
 	case p.step == nil || p.step.Setup:
 		return fmt.Errorf("a recorded line has no $ command above it: %.80q", text)
@@ -108,6 +125,7 @@ func (p *parser) comment(text string) error {
 	case resemblesHeader().MatchString(words):
 	case p.format >= NestedFormat && text != "" && text[0] != '#': // a setting is not indented
 		p.prose = append(p.prose, indent+strings.TrimSpace(text))
+	case p.step == nil && p.setting(words):
 	case strings.HasPrefix(words, simulationHeader):
 		p.file.Simulation = words[len(simulationHeader):]
 	case strings.HasPrefix(words, seedHeader) && p.step == nil:
@@ -170,12 +188,16 @@ func (p *parser) recorded(mark, rest string) (err error) {
 	p.prose = nil
 	l := line{number: p.number, comments: comments, optional: strings.HasSuffix(mark, "?")}
 	switch mark {
-	case ">", ">?":
+	case ">", ">?", objectMark, objectMark + "?":
 		l.text, err = unquote(rest)
+		isObject := mark[0] != '>'
+		if isObject {
+			l.text = objectMethod + " " + l.text
+		}
 		if err != nil || !headSyntax().MatchString(l.text) {
 			return fmt.Errorf("expected a method and a path, got %.80q", rest)
 		}
-		p.request = &request{head: l, barrier: afterBlank}
+		p.request = &request{head: l, barrier: afterBlank, background: isObject}
 		p.step.requests = append(p.step.requests, p.request)
 	case "|", "|?":
 		l.text, err = unquote(rest)
@@ -204,9 +226,10 @@ func (p *parser) recorded(mark, rest string) (err error) {
 // body reads the YAML between a request's head and its status.
 func (p *parser) body() (err error) {
 	r := p.request
-	var text []string
-	for p.number < len(p.lines) && strings.IndexAny(p.lines[p.number]+" ", " \t\r#") == 0 {
-		text = append(text, p.next())
+	text := p.indented()
+	for r.isObject() && len(text) > 0 && indentation(text[len(text)-1]) == 0 { // it needs no response to end it
+		text = text[:len(text)-1]
+		p.number--
 	}
 	if len(text) == 0 {
 		return nil
@@ -216,16 +239,31 @@ func (p *parser) body() (err error) {
 		return nil
 	}
 	p.prose, err = p.bodies.read(r, text)
-	if i := slices.IndexFunc(r.sent, func(l line) bool { return l.key == backgroundKey && l.text == "true" }); i >= 0 {
-		r.background = true
-		r.head.comments = append(r.head.comments, outsideYAML(r.sent[i].comments)...)
-		r.sent = slices.Delete(r.sent, i, i+1)
-	}
+	r.sent = slices.DeleteFunc(r.sent, func(l line) bool {
+		switch {
+		case l.key == backgroundKey && l.text == "true":
+			r.background = true
+		case l.key == unorderedKey:
+			r.unordered = strings.Split(strings.TrimSpace(l.text), "\n")
+		default:
+			return false
+		}
+		r.head.comments = append(r.head.comments, outsideYAML(l.comments)...)
+		return true
+	})
 	p.prose = outsideYAML(p.prose)
-	if err == nil && p.number < len(p.lines) && !strings.HasPrefix(p.lines[p.number], "<") {
+	if err == nil && !r.isObject() && p.number < len(p.lines) && !strings.HasPrefix(p.lines[p.number], "<") {
 		return fmt.Errorf(`line %d: expected an indented field, or a response such as "< 200 OK"`, p.number+1)
 	}
 	return err
+}
+
+// indented reads up to the next line that has a mark.
+func (p *parser) indented() (text []string) {
+	for p.number < len(p.lines) && strings.IndexAny(p.lines[p.number]+" ", " \t\r#") == 0 {
+		text = append(text, p.next())
+	}
+	return text
 }
 
 // outsideYAML limits the indentation of comments, so that they cannot continue a block above them.
@@ -233,7 +271,7 @@ func outsideYAML(comments []string) []string {
 	return each(comments, func(text string) string { return text[max(0, indentation(text)-len(indent)):] })
 }
 
-func (p *parser) field(l line, text string) error {
+func (p *parser) field(l line, text string) (err error) {
 	r := p.request
 	if r != nil && text == backgroundLine {
 		r.background = true
@@ -260,9 +298,11 @@ func (p *parser) field(l line, text string) error {
 	case strings.HasPrefix(l.key, "("):
 		r.answer = append(r.answer, l)
 	default:
+		l.test, err = parseOperators(m[2])
+		l.typed = l.typed || l.test != nil
 		r.assertions = append(r.assertions, l)
 	}
-	return nil
+	return err
 }
 
 func (p *parser) trait(text string, comments []string) error {

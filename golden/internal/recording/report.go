@@ -103,6 +103,9 @@ func (f *File) Uncompared() string {
 			note(r.head.optional && r.isWrite(), "whether "+r.title()+" is sent")
 			note(strings.Contains(r.status, " or "), "the status of "+r.title())
 			note(hasHoles(r.head), "a part of a URL")
+			for _, list := range r.unordered {
+				note(true, "the order of "+list)
+			}
 			for _, l := range slices.Concat(r.sent, r.answer) {
 				// The objects in a Helm release are compared with their own requests.
 				note(hasHoles(l) && (l.key != "data.release" || r.field("type") != "helm.sh/release.v1"), l.key)

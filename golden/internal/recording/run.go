@@ -21,6 +21,8 @@ type Run struct {
 	inputs    []string // see secrets_input.go
 	pemFields []pemField
 	commands  []*command // one per "$" line so far
+	finished  bool
+	diagnosis *diagnosis // nil unless the findings are compared
 }
 
 type command struct {
@@ -56,7 +58,11 @@ func (r *Run) Surround(name, value string) {
 func (r *Run) Begin() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.commands = append(r.commands, &command{began: time.Now(), stamps: map[int64]bool{}, ages: map[string]bool{}})
+	r.commands = append(r.commands, newCommand())
+}
+
+func newCommand() *command {
+	return &command{began: time.Now(), stamps: map[int64]bool{}, ages: map[string]bool{}}
 }
 
 // DropReads frees the responses to the current command's reads as they arrive, unless its step asserts a field of one.
@@ -84,7 +90,7 @@ func (r *Run) End(output string, exit int) {
 // current returns a throwaway command before the first one begins.
 func (r *Run) current() *command {
 	if len(r.commands) == 0 {
-		return &command{stamps: map[int64]bool{}, ages: map[string]bool{}}
+		return newCommand()
 	}
 	return r.commands[len(r.commands)-1]
 }
@@ -94,6 +100,9 @@ func (r *Run) current() *command {
 func (r *Run) Observe(e Exchange, compared bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.finished {
+		return
+	}
 	c := r.current()
 	e.target = parsePath(e.Path)
 	e.Sent = r.secrets.markBody(e.Sent, e.isSecret())
@@ -162,17 +171,17 @@ func (f *File) commands() []*Step {
 func (r *Run) results(f *File) (all []*result) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	statuses := map[string]string{}
+	latest := map[string]string{}
 	for i, step := range f.commands()[:len(r.commands)] {
-		all = append(all, r.result(r.commands[i], f.salt, f.rulesOf(step), statuses))
+		all = append(all, r.result(r.commands[i], f, f.rulesOf(step), latest))
 	}
 	return all
 }
 
-// result takes and updates the last status that background commands wrote to each object.
-func (r *Run) result(c *command, salt string, ignore rules, statuses map[string]string) *result {
+// result takes and updates what background commands last wrote to each object.
+func (r *Run) result(c *command, f *File, ignore rules, latest map[string]string) *result {
 	m := r.masker(c)
-	m.salt = salt
+	m.salt = f.salt
 	described := result{output: m.output(), exit: c.exit, afterPacked: c.afterPacked}
 	for _, l := range described.output {
 		described.printed = append(described.printed, l.marked("|"))
@@ -180,9 +189,16 @@ func (r *Run) result(c *command, salt string, ignore rules, statuses map[string]
 	for _, e := range withoutWaits(c.exchanges) {
 		described.requests = append(described.requests, m.describe(e))
 	}
+	markHelmsReads(described.requests)
 	kept := ignore.apply(described)
 	reads, polled := distinctReads(kept.requests)
 	kept.polled = polled
-	kept.requests = slices.Concat(reads, lastAttempts(kept.requests), finalWrites(kept.requests, statuses))
+	var objects []*request
+	others := kept.requests
+	if !f.comparesRequests {
+		objects, others = m.leftObjects(kept.requests, latest)
+		objects = ignore.apply(result{requests: objects}).requests
+	}
+	kept.requests = slices.Concat(reads, lastAttempts(others), finalWrites(others, latest), objects)
 	return kept
 }

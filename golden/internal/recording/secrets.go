@@ -36,6 +36,7 @@ type secrets struct {
 	inWords map[string]string
 
 	readPacked bool // see secrets_packed.go
+	readable   bool // see secrets_readable.go
 }
 
 func newSecrets() secrets {
@@ -194,6 +195,9 @@ func matcherOf(entries []textmask.Entry) *textmask.Matcher {
 }
 
 func (s *secrets) entries(at time.Time, inOutput bool) []textmask.Entry {
+	if s.readable {
+		return nil
+	}
 	keys := map[string]string{}
 	if inOutput {
 		maps.Copy(keys, s.released)

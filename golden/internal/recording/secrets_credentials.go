@@ -61,7 +61,7 @@ func (m *masker) withCredentials(text string) string {
 func spellsSecret(was, merged line) bool {
 	return slices.ContainsFunc(merged.samples, func(got line) bool {
 		got.raw = ""
-		return !got.secret && secretPlaceholder().MatchString(got.text) && !fits(was, got)
+		return was.parts == "" && secretPlaceholder().MatchString(got.text) && !fits(was, got)
 	})
 }
 
@@ -71,7 +71,8 @@ var anyPlaceholder = lazyregexp.New(`<[^<>]*>`)
 func (f *File) ShowsCredential(run *Run) bool {
 	run.mu.Lock()
 	defer run.mu.Unlock()
-	return f.shows(run.secrets.entriesOf(run.secrets.credentials, time.Now(), false))
+	return !run.secrets.readable &&
+		(f.showsSecretData() || f.shows(run.secrets.entriesOf(run.secrets.credentials, time.Now(), false)))
 }
 
 // shows reports whether the recorded results have one of the values.
@@ -91,7 +92,7 @@ func (r *Run) PublicPasswords() (keys []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for value, key := range r.secrets.keys {
-		if _, isPublic := r.secrets.public[value]; isPublic && redact.IsCredentialName(key) {
+		if _, isPublic := r.secrets.public[value]; isPublic && !r.secrets.readable && redact.IsCredentialName(key) {
 			keys = append(keys, key)
 		}
 	}

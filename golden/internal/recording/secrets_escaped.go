@@ -15,6 +15,9 @@ func hideEscaped(text string, known *textmask.Matcher, next stage) string {
 func (f *File) MaskEscaped(run *Run) (found bool) {
 	run.mu.Lock()
 	defer run.mu.Unlock()
+	if run.secrets.readable {
+		return false
+	}
 	older := run.secrets
 	older.credentials = nil // PassesWithOwnMasks compares those as they are
 	known := older.replacer(time.Now(), false)

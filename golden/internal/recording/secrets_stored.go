@@ -17,6 +17,9 @@ import (
 // masked whose hashes the file has. showsSecret is set if the file has a value that an update would mask.
 func (f *File) PassesWithOwnMasks(run *Run) (passes, showsSecret bool) {
 	s := &run.secrets
+	if s.readable {
+		return false, false
+	}
 	locked := func(change func()) {
 		run.mu.Lock()
 		defer run.mu.Unlock()

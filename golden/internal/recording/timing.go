@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"kuberow/api/traffic"
 )
@@ -30,6 +31,7 @@ func withoutWaits(exchanges []*Exchange) (kept []*Exchange) {
 	}
 	deleted := map[target]bool{}
 	watching := false
+	noteAwaited(exchanges)
 	for _, e := range exchanges {
 		e.afterWatch = watching
 		watching = watching || e.isWatch()
@@ -48,6 +50,21 @@ func withoutWaits(exchanges []*Exchange) (kept []*Exchange) {
 		}
 	}
 	return kept
+}
+
+// noteAwaited finds the first read after each write that shows its object, by name or in a list.
+func noteAwaited(exchanges []*Exchange) {
+	nextRead := map[target]time.Time{}
+	for _, e := range slices.Backward(exchanges) {
+		if !e.isWrite() {
+			nextRead[e.object()] = e.Began
+			continue
+		}
+		e.awaited = nextRead[e.object()]
+		if listed := nextRead[e.collection()]; e.awaited.IsZero() || !listed.IsZero() && listed.Before(e.awaited) {
+			e.awaited = listed
+		}
+	}
 }
 
 // content identifies a request of a run, apart from its masked values.

@@ -21,11 +21,25 @@ func (m *merger) traits(l line) []string {
 		return nil
 	}
 	l.traits = slices.Concat(m.shapes(l), exactTraits(l, l.samples[0]), periods(l.samples))
+	l.traits = slices.DeleteFunc(l.traits, func(trait string) bool { return m.repeatsFormat(trait, l.samples[0]) })
 	for _, got := range l.samples {
 		lost := lostTraits(l, got)
 		l.traits = slices.DeleteFunc(l.traits, func(trait string) bool { return slices.Contains(lost, trait) })
 	}
 	return l.traits
+}
+
+// repeatsFormat reports whether an earlier field states the format of the same text, such as a name with the time.
+func (m *merger) repeatsFormat(trait string, sample line) bool {
+	at := strings.Index(sample.text, anyTime)
+	if !strings.HasPrefix(trait, anyTime+" ") || at <= 0 {
+		return false
+	}
+	start := strings.LastIndexAny(sample.text[:at], " \n/=:\"'") + 1
+	statement := sample.text[start:at] + trait
+	isRepeated := start < at && slices.Contains(m.timed, statement)
+	m.timed = append(m.timed, statement)
+	return isRepeated
 }
 
 // lostTraits takes a line of a run that fits the recorded one.

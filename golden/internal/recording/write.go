@@ -35,6 +35,13 @@ func (f *File) String() string {
 	if f.Seed != "" {
 		lines = append(lines, seedHeader+f.Seed)
 	}
+	lines = append(lines, f.ownSettings()...)
+	if f.BaseCase != "" && len(f.CasePatterns) > 0 {
+		lines = append(lines, baseCaseHeader+quoteIfNeeded(f.BaseCase))
+	}
+	if f.findingsUnknown && !f.OnDocker {
+		lines = append(lines, unknownFindings)
+	}
 	if len(f.clients) > 0 {
 		lines = append(lines, clientsHeader+strings.Join(f.clients, " "))
 	}
@@ -45,10 +52,11 @@ func (f *File) String() string {
 		}
 		lines = append(lines, s.lines()...)
 	}
+	lines = slices.Concat(lines, f.trailer, f.findingLines(), f.sectionLines())
 	if f.salt != "" && slices.ContainsFunc(lines, anyHash().MatchString) {
 		lines = slices.Insert(lines, settings, saltHeader+f.salt)
 	}
-	return strings.Join(append(lines, f.trailer...), "\n") + "\n"
+	return strings.Join(lines, "\n") + "\n"
 }
 
 func (s *Step) lines() []string {
@@ -81,24 +89,26 @@ func (s *Step) lines() []string {
 }
 
 func (r *request) lines() []string {
-	lines := append(slices.Clone(r.head.comments), r.head.marked(">"))
-	add := func(fields []line) {
-		for _, l := range fields {
-			lines = append(lines, l.comments...)
-			for _, text := range append(l.fieldLines(), prefixed(traitMark, l.traits)...) {
-				lines = append(lines, indent+text)
-			}
-		}
-	}
 	sent := r.sent
-	if r.background {
+	if len(r.unordered) > 0 {
+		sent = append([]line{{key: unorderedKey, text: strings.Join(r.unordered, "\n")}}, sent...)
+	}
+	if r.background && !r.isObject() {
 		sent = append([]line{{key: backgroundKey, text: "true", typed: true}}, sent...)
 	}
-	lines = append(lines, r.writeBody(sent)...)
-	lines = append(lines, r.aboveStatus...)
-	lines = append(lines, "< "+r.status)
-	add(r.answer)
-	add(r.assertions)
+	lines := slices.Concat(r.head.comments, []string{r.headLine()}, r.writeBody(sent))
+	if response := r.responseLines(); len(response) > 1 || !r.isObject() {
+		lines = append(lines, response...)
+	}
+	return lines
+}
+
+func (r *request) responseLines() []string {
+	lines := append(slices.Clone(r.aboveStatus), "< "+r.status)
+	for _, l := range slices.Concat(r.answer, r.assertions) {
+		lines = append(lines, l.comments...)
+		lines = append(lines, prefixed(indent, append(l.fieldLines(), prefixed(traitMark, l.traits)...))...)
+	}
 	return lines
 }
 
@@ -135,7 +145,7 @@ func (l line) fieldLines() []string {
 			lines = append(lines, blockIndent[len(indent):]+quoteIfNeeded(part))
 		}
 		return lines
-	case typedValue().MatchString(l.text) || strings.IndexAny(l.text, "| ") == 0:
+	case typedValue().MatchString(l.text) || operatorSyntax().MatchString(l.text) || strings.IndexAny(l.text, "| ") == 0:
 		return []string{key + strconv.Quote(l.text)}
 	}
 	return []string{key + quoteIfNeeded(l.text)}

@@ -76,6 +76,9 @@ func Build(env []string, c Cluster, home *Home) ([]string, error) {
 	for _, v := range c.Variables() {
 		env = with(env, v[0], v[1])
 	}
+	if runtime.GOOS == "windows" && lookup(env, "MSYS_NO_PATHCONV") == "" { // or Git Bash rewrites /healthz as a file
+		env = with(env, "MSYS_NO_PATHCONV", "1")
+	}
 	if home == nil {
 		return env, nil
 	}

@@ -25,6 +25,8 @@ type Options struct {
 	// Grace is the time between interrupting a command whose context is done and killing the group. If it is zero,
 	// and on Windows, the group is killed at once.
 	Grace time.Duration
+	// InterruptAll extends that interrupt to the process group of detached commands, as a terminal's Ctrl-C would.
+	InterruptAll bool
 }
 
 // A Group runs one command at a time, and supervises the descendants of all of them until Kill or Release.
@@ -118,7 +120,7 @@ func (g *Group) stopWhenDone(ctx context.Context, p *os.Process, exited <-chan s
 		return
 	case <-ctx.Done():
 	}
-	if g.grace > 0 && interrupt(p) {
+	if g.grace > 0 && (g.tree.interruptAll() || interrupt(p)) {
 		select {
 		case <-exited:
 			return

@@ -99,6 +99,12 @@ func (t *tree) start(cmd *exec.Cmd) error {
 	return nil
 }
 
+// interruptAll reports false if it has sent no signal. The watchdog ignores it.
+func (t *tree) interruptAll() bool {
+	return t.options.InterruptAll && t.options.Detached && t.watchdog != nil &&
+		syscall.Kill(-t.watchdog.Process.Pid, syscall.SIGINT) == nil
+}
+
 // kill ignores errors, because any of the processes may have exited.
 func (t *tree) kill() {
 	if t.options.SpareDaemons && t.watchdog != nil { // the watchdog dies too, before it can look for the mark

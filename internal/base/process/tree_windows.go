@@ -79,6 +79,8 @@ func (t *tree) assignAndResume(pid int) error {
 	return nil
 }
 
+func (t *tree) interruptAll() bool { return false }
+
 func (t *tree) kill() {
 	_ = windows.TerminateJobObject(t.job, 1) // closing alone would give the processes an exit status of 0
 	_ = windows.CloseHandle(t.job)

@@ -11,6 +11,8 @@ import (
 	"kuberow/internal/base/fielddiff"
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/classroom/internal/typo"
+
+	"kuberow/walkthrough/inspect/predicate"
 )
 
 // check returns an error if no value of a shape can match a node. It also turns the scalars of built-in string
@@ -55,7 +57,7 @@ func check(n *node, s shape, at fielddiff.Path) error {
 }
 
 func suggestField(key string, s shape) string {
-	if slices.Contains(scalarOperators, key) {
+	if predicate.IsOperator(key) {
 		return "; an operator can only stand in place of a scalar"
 	}
 	if slices.Contains(quantifiers, key) {
@@ -69,7 +71,7 @@ func checkScalar(n *node, s shape, at fielddiff.Path) error {
 		n.value = n.text
 	}
 	if !fits(n.value, s.is) {
-		return n.errorf("%s must be %s, not %s%s", at, s.is, show(n.value, shape{}), whyNoAmount(n.value))
+		return n.errorf("%s must be %s, not %s%s", at, s.is, show(n.value, shape{}), predicate.WhyNoAmount(n.value))
 	}
 	if s.is != stringType {
 		return nil
@@ -97,7 +99,7 @@ func fits(value any, t valueType) bool {
 		return isInteger || t == anyType || t == numberType || t == quantityType
 	case string:
 		_, notBase64 := base64.StdEncoding.DecodeString(value)
-		_, notQuantity := parseAmount(value)
+		_, notQuantity := predicate.ParseAmount(value)
 		isEncoded := t == base64Type && notBase64 == nil || t == quantityType && notQuantity == nil
 		return isEncoded || t == anyType || t == stringType || t == intOrStringType
 	}
@@ -114,17 +116,17 @@ func checkOperators(n *node, s shape, at fielddiff.Path) error {
 			}
 			continue
 		}
-		_, isAmount := compareAmounts(operand.value, operand.value)
+		_, isAmount := predicate.CompareAmounts(operand.value, operand.value)
 		isPercentage := strings.HasSuffix(operand.text, "%")
 		canBePercentage := s.is == intOrStringType || s.is == stringType
 		if !isAmount || s.is == boolType || s.is == base64Type || isPercentage && !canBePercentage {
 			return operand.errorf("%s is %s, which cannot be %s %s%s",
-				at, s.is, operator, screen.Cut(operand.text, maxShown), whyNoAmount(operand.value))
+				at, s.is, operator, screen.Cut(operand.text, maxShown), predicate.WhyNoAmount(operand.value))
 		}
 	}
 	if least := n.fields["atLeast"]; least != nil && n.fields["atMost"] != nil {
-		if order, comparable := compareAmounts(least.value, n.fields["atMost"].value); !comparable || order > 0 {
-			return n.errorf("%s cannot be %s", at, describeOperators(n))
+		if order, comparable := predicate.CompareAmounts(least.value, n.fields["atMost"].value); !comparable || order > 0 {
+			return n.errorf("%s cannot be %s", at, testOf(n))
 		}
 	}
 	return nil

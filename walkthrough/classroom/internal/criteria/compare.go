@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"kuberow/internal/base/fielddiff"
+
+	"kuberow/walkthrough/inspect/predicate"
 )
 
 // A Difference is one field that does not have its expected value.
@@ -62,7 +64,7 @@ func (c comparer) compare(want *node, s shape, got any, at fielddiff.Path) compa
 	case hasQuantifiers(want, s) && (isList || got == nil):
 		return c.compareQuantified(want, s.item(), items, at)
 	case hasOperators(want) && (s.isScalar() || s.is == anyType && !isMap):
-		ok = satisfies(got, want) != c.supposed.reverses(want, s, got)
+		ok = testOf(want).Accepts(got) != c.supposed.reverses(want, s, got)
 	case want.form == scalar:
 		ok = !isMap && !isList && equal(want.value, got, s) != c.supposed.reverses(want, s, got)
 	case want.form == sequence && len(want.items) == 0:
@@ -92,7 +94,7 @@ func (c comparer) mismatch(want *node, s shape, got any, at fielddiff.Path) stri
 		found = show(gotEnd, s)
 		expected = show(wantEnd, s)
 	case hasOperators(want) && want.fields["matches"] == nil:
-		expected += whyNoAmount(got)
+		expected += predicate.WhyNoAmount(got)
 	case s.is == anyType && (hasOnlyQuantifiers(want) || want.fields["anyOf"] != nil):
 		expected += " (these are names of fields, because no schema gives the type)"
 	}

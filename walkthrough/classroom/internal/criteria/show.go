@@ -118,7 +118,7 @@ func describe(want *node, s shape) string {
 	case hasAnyOf(want, s) && len(want.fields) == 1:
 		return describeForms(want.fields["anyOf"].items, s)
 	case hasOperators(want) && (s.isScalar() || s.is == anyType):
-		return describeOperators(want)
+		return testOf(want).String()
 	}
 	return show(want.decoded(), s)
 }
