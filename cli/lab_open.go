@@ -12,6 +12,7 @@ import (
 
 func labOpen() *cobra.Command {
 	var port int
+	var part string
 	c := &cobra.Command{
 		Use: "open [LAB] FILE [-- COMMAND...]", Short: "Inspect a submission with kubectl, SQL and the web UI",
 		Long: `Open a shell and the web UI on a read-only copy of a submission, or run one command against it.
@@ -43,10 +44,11 @@ a student's folder to open the cluster in which they are graded.`,
 			if err != nil {
 				return misuse(c, "open requires one submission, or a lab and a folder: %w", err)
 			}
-			return l.InspectManifests(c.Context(), args[1], use)
+			return l.InspectManifests(c.Context(), args[1], part, use)
 		},
 	}
 	c.Flags().IntVar(&port, "page-port", 0, "Loopback port for the web UI; 0 picks a free port, -1 disables it")
+	c.Flags().StringVar(&part, "part", "", "The part of the lab whose cluster to open (default: the first)")
 	return c
 }
 

@@ -77,7 +77,7 @@ func (c *container) run(config kubelet.ContainerConfig) error {
 		return nil
 	}
 	commandUnknown := !c.image.Known && !c.isDescribed() && len(config.Command)+len(config.Args) == 0
-	if commandUnknown || c.isDescribedTask() {
+	if commandUnknown || c.isDescribedTask() || c.isAssumedToWork() {
 		c.log.note(c.Started, fmt.Sprintf("simulated: container %s of pod %s/%s, image %s: "+
 			"nothing runs, this line is all there is", c.Name, c.pod.spec.Namespace, c.pod.spec.Name, c.Image))
 		c.fallBack("the image " + c.Image)
@@ -257,7 +257,6 @@ func (c *container) commandExited(e kernel.Exit) {
 	case e.Code != 0 && !interactive && !c.signaled && c.pod.skippedInit:
 		c.fallBack("the work of its init containers")
 	default:
-		c.reportOwnFailure(e)
 		c.Message = e.Message
 		c.pinned = false
 		c.exit(c.now(), e.Code, e.Reason)

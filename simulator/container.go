@@ -53,7 +53,6 @@ type container struct {
 	keeper    memoryKeeper
 
 	namedPorts []uint16 // only for a described image; see namedPorts
-	usedVolume bool     // see watchUse
 
 	stoppedAtSetting bool // its command ended at a setting of a modelled server
 }
@@ -126,6 +125,7 @@ func (p *pod) startContainer(config kubelet.ContainerConfig) (string, error) {
 
 func (p *pod) addContainer(status kubelet.Container) *container {
 	c := &container{Container: status, pod: p, image: p.runtime.lookupImage(p.spec, status.Image)}
+	c.image.Description = c.ownDescription(c.image.Description)
 	if c.running() {
 		c.log = &containerLog{budget: &p.runtime.logs}
 		c.planExit()

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/model/imagemodel"
 	"kuberow/simulator/internal/kernel"
 )
 
@@ -22,6 +23,7 @@ func (r *Runtime) Exec(ctx context.Context, id string, args []string, streams ku
 		case c.suspended:
 			return nil, errSuspended
 		}
+		c.guessed(imagemodel.Guess{Kind: imagemodel.Entered}, "")
 		return c.processes, nil
 	})
 	if err == nil && code != 0 {
@@ -114,6 +116,7 @@ func (r *Runtime) Attach(ctx context.Context, id string, streams kubelet.Streams
 			s.input = c.input
 			s.closesInput = c.spec().StdinOnce
 		}
+		c.guessed(imagemodel.Guess{Kind: imagemodel.Entered}, "")
 		s.process = c.processes.Main()
 		log = c.log
 		offset = c.log.end()

@@ -8,8 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/internal/model/imagemodel"
-	"kuberow/simulator/internal/kernel"
-	"kuberow/simulator/internal/vfs"
 )
 
 // guessed reports a result that is a guess. what is the part that a running server lacks. It
@@ -95,23 +93,4 @@ func (r *Runtime) reportSkippedProbe(owner *corev1.Pod, spec *corev1.Container) 
 			}
 		}
 	})
-}
-
-// watchUse notes when a program looks at a volume that others can write, or at the token for the API.
-func (c *container) watchUse(volume string, mounts []vfs.Mount) {
-	isFixed := func(v corev1.Volume) bool { return v.Name == volume && (v.ConfigMap != nil || v.Secret != nil) }
-	if slices.ContainsFunc(c.pod.spec.Spec.Volumes, isFixed) {
-		return
-	}
-	for i := range mounts {
-		mounts[i].Used = &c.usedVolume
-	}
-}
-
-// reportOwnFailure reports an exit that no other container's files can have caused, even through a third one.
-func (c *container) reportOwnFailure(e kernel.Exit) {
-	hadInput := c.usedVolume || c.processes.UsedNetwork || c.processes.SharePIDs != nil || c.signaled || c.attached
-	if e.Code != 0 && e.NotSimulated == nil && e.Assumed == "" && !hadInput {
-		c.guessed(imagemodel.Guess{Kind: imagemodel.FailedAlone, What: c.ID}, "")
-	}
 }

@@ -51,6 +51,8 @@ type Config struct {
 	AssumeSuccess func(image string) bool
 	// NeverReady, if set, selects the containers whose readiness probe fails. Their other probes still run.
 	NeverReady func(pod *corev1.Pod, container string) bool
+	// AssumeWorks, if set, selects the containers that get a stand-in in place of their program.
+	AssumeWorks func(pod *corev1.Pod, container string) bool
 	// SkippedTest, if set, makes test pods end (see testpods.go). It is called for each of their containers that
 	// succeeds without having run, and must not call the Runtime.
 	SkippedTest func(description string)

@@ -86,3 +86,17 @@ func (c *container) exitShortly(code int) {
 	c.pod.markChanged()
 	c.standIn()
 }
+
+// ownDescription fills in the ports that the container declares, if the description of its image asks for them.
+func (c *container) ownDescription(d *imagemodel.Description) *imagemodel.Description {
+	if d == nil || !d.DeclaredPorts {
+		return d
+	}
+	return d.For(placeholderPorts(c.spec()))
+}
+
+// isAssumedToWork reports whether a grader replaces the container's program with a stand-in.
+func (c *container) isAssumedToWork() bool {
+	assume := c.pod.runtime.config.AssumeWorks
+	return assume != nil && assume(c.pod.spec, c.Name)
+}

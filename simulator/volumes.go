@@ -37,19 +37,16 @@ func (c *container) mount(config kubelet.ContainerConfig, user vfs.User, working
 		mounts = append(mounts, vfs.Mount{Path: at, Volume: c.overlay(messageFile), SubPath: "message"})
 	}
 	for _, m := range config.Mounts {
-		first := len(mounts)
 		if m.HostPath != "" && m.Persistent == "" {
 			mounts = append(mounts, c.nodeMounts(c.mountVolume(m))...)
 		} else {
 			mounts = append(mounts, c.mountVolume(m))
 		}
-		c.watchUse(m.Volume, mounts[first:])
 	}
 	files := vfs.New(user, k.Now, mounts...)
 	if workingDir != "/" && files.As(vfs.User{}).MkdirAll(workingDir, 0o755) != nil && readOnly {
 		root.Put(vfs.Entry{Path: workingDir, Mode: fs.ModeDir | 0o755, ModTime: k.Now()})
 	}
-	c.usedVolume = false // mounting is no use
 	return files
 }
 

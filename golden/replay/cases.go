@@ -3,6 +3,7 @@ package replay
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -97,6 +98,9 @@ func (p *Replay) Case(ctx context.Context, cases *Cases, name string) (same bool
 	d.caseName = name
 	d.isNewCase = !slices.Contains(d.file.CaseNames(), name)
 	switch isGone := !slices.Contains(cases.files, name); {
+	case isGone && hasAssertions(d.file, name):
+		return false, fmt.Errorf("%s has assertions for the case %s, whose file is gone; "+
+			"if you renamed the file, change its name in the recording too, and otherwise delete them", d.path, name)
 	case isGone && p.Update:
 		if _, err := d.store(nil, func(*recording.File) error { return nil }); err != nil {
 			return false, err
@@ -115,7 +119,17 @@ func (p *Replay) Case(ctx context.Context, cases *Cases, name string) (same bool
 	if d.file.Misfit != nil && !p.Update {
 		return false, fmt.Errorf("%[1]s: case %[2]s: %[3]w; run kuberow replay --update %[1]s", d.path, name, d.file.Misfit)
 	}
-	return p.document(ctx, d)
+	same, err = p.document(ctx, d)
+	if failed, is := errors.AsType[*commandError](err); is && d.isNewCase && len(d.file.BaseCase) > 0 && name != d.file.BaseCase {
+		err = fmt.Errorf("%w\nThis case has none yet, so append these, with the command's number:\ncase %s\n@ command NUMBER:\n? %d",
+			err, name, failed.exit)
+	}
+	return same, err
+}
+
+func hasAssertions(f *recording.File, name string) bool {
+	c, err := f.Case(name)
+	return err == nil && c.HasAssertions()
 }
 
 // allCases runs them one after the other.

@@ -101,6 +101,8 @@ type Flags struct {
 	AssumeSuccess func(image string) bool
 	// NeverReady, if set, selects the simulated containers whose readiness probe fails. Their other probes still run.
 	NeverReady func(pod *corev1.Pod, container string) bool
+	// AssumeWorks, if set, selects the containers that get a stand-in in place of their program.
+	AssumeWorks func(pod *corev1.Pod, container string) bool
 	// SkippedTest, if set, makes simulated test pods end, and is called for each container that could not run.
 	SkippedTest func(description string)
 	// StandIn, if set, is called for each simulated container, probe or hook that does not run.

@@ -189,3 +189,10 @@ func shared(fields []line) []line {
 		return l
 	})
 }
+
+// HasAssertions reports whether the user has written any, which no update may remove.
+func (f *File) HasAssertions() bool { return slices.ContainsFunc(f.Steps, (*Step).hasAssertions) }
+
+func (s *Step) hasAssertions() bool {
+	return slices.ContainsFunc(s.requests, func(r *request) bool { return len(r.assertions) > 0 })
+}

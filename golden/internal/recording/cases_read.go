@@ -17,6 +17,7 @@ type caseReader struct {
 	requests cursor[*request]
 	output   cursor[line]
 	edits    map[string]editText // the latest for each object
+	homeless []*Step             // what the section has for commands and requests that the base case lacks
 }
 
 type editText struct {
@@ -84,6 +85,10 @@ func (f *File) expand(s *section) error {
 		}
 	}
 	r.finishCommand()
+	if slices.ContainsFunc(r.homeless, (*Step).hasAssertions) {
+		return fmt.Errorf("%w, and an update would lose the assertions below it; "+
+			"if you changed or moved that command, correct its %q line", f.Misfit, commandMark+"NUMBER: TEXT")
+	}
 	f.trailer = slices.Concat(f.trailer, r.prose)
 	return r.finish()
 }
@@ -151,6 +156,7 @@ func (r *caseReader) beginCommand(text string) error {
 	r.step = &Step{}
 	if i < next || i >= len(r.commands) {
 		r.misfit("command " + text)
+		r.homeless = append(r.homeless, r.step)
 	} else {
 		r.step = r.commands[i]
 	}
@@ -171,6 +177,7 @@ func (r *caseReader) change(name string) (err error) {
 	} else {
 		r.misfit(name)
 		changed = &request{}
+		r.homeless = append(r.homeless, &Step{requests: []*request{changed}})
 	}
 	changed.barrier = slices.Contains(r.prose, "")
 	changed.head.number = r.number

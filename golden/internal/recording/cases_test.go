@@ -114,3 +114,28 @@ func TestCasesSurviveTheUsersEdits(t *testing.T) {
 		t.Errorf("a section that no longer fits was accepted: %v", err)
 	}
 }
+
+func TestACaseNeverLosesItsAssertions(t *testing.T) {
+	const text = `# kuberow recording, format 8
+# cases: *.yaml
+# base-case: a.yaml
+$ inserted
+$ client --edited
+> PUT /api/v1/namespaces/default/configmaps/c
+< 200 OK
+
+case b.yaml
+
+@ command 1: client
+~ PUT /api/v1/namespaces/default/configmaps/c
+< 200 OK
+    data.n: {atLeast: 2}
+`
+	if _, err := parse(t, text).Case("b.yaml"); err == nil || !strings.Contains(err.Error(), "lose the assertions") {
+		t.Errorf("got %v for a command that was edited and moved", err)
+	}
+	c, err := parse(t, strings.Replace(text, "command 1", "command 2", 1)).Case("b.yaml")
+	if err != nil || !c.HasAssertions() {
+		t.Errorf("got %v with the right number", err)
+	}
+}

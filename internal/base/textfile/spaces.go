@@ -3,6 +3,8 @@ package textfile
 import (
 	"bytes"
 	"fmt"
+	"regexp"
+	"strconv"
 	"unicode"
 	"unicode/utf8"
 )
@@ -44,10 +46,32 @@ func nameOf(space rune) string {
 	return "a typographic space"
 }
 
-// ExplainSpaces adds the result of OddSpace to an error about some YAML.
+var unexpectedCharacter = regexp.MustCompile(`line (\d+): found character that cannot start any token`)
+
+// TabAdvice returns words to append to a parser's error about a character, if its line has a tab before the text.
+func TabAdvice(err error, yaml []byte) string {
+	match := unexpectedCharacter.FindStringSubmatch(err.Error())
+	if match == nil {
+		return ""
+	}
+	number, _ := strconv.Atoi(match[1])
+	lines := bytes.Split(yaml, []byte("\n"))
+	if number < 1 || number > len(lines) || !bytes.HasPrefix(bytes.TrimLeft(lines[number-1], " -"), []byte("\t")) {
+		return ""
+	}
+	return "; YAML cannot be indented with a tab, so replace each with spaces"
+}
+
+// ExplainSpaces adds the results of OddSpace and TabAdvice to an error about some YAML.
 func ExplainSpaces(err error, yaml []byte) error {
-	if line, advice := OddSpace(yaml); err != nil && line > 0 {
+	if err == nil {
+		return nil
+	}
+	if line, advice := OddSpace(yaml); line > 0 {
 		return fmt.Errorf("%w; line %d: %s", err, line, advice)
+	}
+	if advice := TabAdvice(err, yaml); advice != "" {
+		return fmt.Errorf("%w%s", err, advice)
 	}
 	return err
 }

@@ -18,6 +18,8 @@ type Description struct {
 	// Name is a pattern for the repository, optionally followed by a colon and a pattern for the tag.
 	Name  string `json:"name"`
 	Ports []int  `json:"ports"`
+	// DeclaredPorts replaces Ports with those that the container declares, if it declares any.
+	DeclaredPorts bool `json:"declaredPorts,omitempty"`
 	// Paths maps a path, or a prefix followed by *, to its response on every port and for every method.
 	Paths map[string]Response `json:"paths,omitempty"`
 	// ExitCode is that of the image's programs in a Job or an init container. Without Ports, it applies to any container.
@@ -30,7 +32,27 @@ type Description struct {
 func (d *Description) coversTasks() bool { return d.TaskExitCode != nil }
 
 func (d *Description) coversServers() bool {
-	return len(d.Ports) > 0 || d.ExitCode != nil || !d.coversTasks()
+	return len(d.Ports) > 0 || d.DeclaredPorts || d.ExitCode != nil || !d.coversTasks()
+}
+
+// For returns the description of a container that declares some ports, or nil if that leaves its ports unknown.
+// It accepts a nil description.
+func (d *Description) For(declared []uint16) *Description {
+	if d == nil || !d.DeclaredPorts {
+		return d
+	}
+	own := *d
+	own.DeclaredPorts = false
+	if len(declared) > 0 {
+		own.Ports = nil
+	}
+	for _, port := range slices.Compact(slices.Sorted(slices.Values(declared))) {
+		own.Ports = append(own.Ports, int(port))
+	}
+	if len(own.Ports) == 0 {
+		return nil
+	}
+	return &own
 }
 
 // matches ignores the registry, as the catalog does.
@@ -82,6 +104,9 @@ func (all Descriptions) TaskExitCode(reference string) (code int, stated bool) {
 
 // Listens completes a sentence about the image, as in "listens on port 80".
 func (d *Description) Listens() string {
+	if d.DeclaredPorts {
+		return "listens on the ports that its container declares"
+	}
 	if len(d.Ports) == 0 {
 		return "listens on no port"
 	}
@@ -149,8 +174,8 @@ func hidesAllTags(earlier, later string) bool {
 }
 
 func (d *Description) validate() error {
-	if len(d.Ports) == 0 && len(d.Paths) > 0 {
-		return errors.New("paths require at least one entry in ports")
+	if len(d.Ports) == 0 && !d.DeclaredPorts && len(d.Paths) > 0 {
+		return errors.New("paths require at least one entry in ports, or declaredPorts")
 	}
 	if d.ExitCode != nil && (*d.ExitCode < 0 || *d.ExitCode > 255) {
 		return fmt.Errorf("the exitCode %d is not between 0 and 255", *d.ExitCode)

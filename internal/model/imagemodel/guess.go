@@ -40,8 +40,12 @@ const (
 	DescribedProgram
 	// ReadLog is a container whose log a client has read.
 	ReadLog
-	// FailedAlone is a run of a container that failed without any input from other containers. What is its ID.
-	FailedAlone
+	// Entered is a container in which a client has run a command, or to which it has attached.
+	Entered
+	// Connected is a container that has accepted a connection other than a probe's.
+	Connected
+	// FailedConnection is a container that could not connect to Port of What, or could not look up that name.
+	FailedConnection
 )
 
 // A Guess is a result that the real container might not have had. What a Description states is

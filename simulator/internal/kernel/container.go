@@ -50,9 +50,7 @@ type ContainerConfig struct {
 // Container is a set of processes that share files and limits.
 type Container struct {
 	ContainerConfig
-	// UsedNetwork is set once a process has used Network.
-	UsedNetwork bool
-	Started     time.Time
+	Started time.Time
 	// OnShell, if set, is called whenever the main command or one of its descendants starts a shell. It must not block.
 	OnShell func()
 

@@ -142,6 +142,14 @@ func (r *Request) relay(conn *Conn, err error) {
 	}
 	if err == nil {
 		conn.relayTo = r.Conn.peer
+		conn.reportUse()
+	}
+}
+
+// reportUse tells the server's container about a client's connection. A probe does not count.
+func (c *Conn) reportUse() {
+	if server := c.Server(); server != nil {
+		server.Guess(imagemodel.Guess{Kind: imagemodel.Connected}, "")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"kuberow/internal/model/imagemodel"
 	"kuberow/internal/model/netmodel"
 	"kuberow/simulator/internal/kernel"
 )
@@ -45,6 +46,9 @@ func Dial(p *kernel.Process, to netip.AddrPort, deadline kernel.Instant) (*Conn,
 			}
 			if err == nil {
 				conn.dialer = p
+				conn.reportUse()
+			} else {
+				p.Guess(imagemodel.Guess{Kind: imagemodel.FailedConnection, What: to.Addr().String(), Port: to.Port()}, "")
 			}
 			return conn, err
 		}

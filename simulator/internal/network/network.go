@@ -107,7 +107,6 @@ func (n *Network) AddHost(pod Pod) *Host {
 
 // HostOf returns the host of a process.
 func HostOf(p *kernel.Process) *Host {
-	p.Container.UsedNetwork = true
 	return p.Container.Network.(*Host)
 }
 

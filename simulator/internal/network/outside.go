@@ -49,7 +49,11 @@ func (n *Network) DialFrom(
 func (n *Network) dialOutside(connect attempt) (net.Conn, error) {
 	var conn *Conn
 	var err error
-	n.kernel.Do(func() { conn, err = connect() })
+	n.kernel.Do(func() {
+		if conn, err = connect(); err == nil {
+			conn.reportUse()
+		}
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"kuberow/internal/model/imagemodel"
 	"kuberow/internal/model/netmodel"
 	"kuberow/simulator/internal/kernel"
 	"kuberow/simulator/internal/vfs"
@@ -141,6 +142,9 @@ func (r *Resolver) Resolve(name string) ([]netip.Addr, error) {
 	_, addrs, err := r.LookupHost(name)
 	if assumesDownload(r.process, name, err) {
 		return []netip.Addr{downloadHost}, nil
+	}
+	if err != nil {
+		r.process.Guess(imagemodel.Guess{Kind: imagemodel.FailedConnection, What: name}, "")
 	}
 	return addrs, err
 }

@@ -33,7 +33,6 @@ type Mount struct {
 	Type     string // what the mount program prints, such as tmpfs; the default is ext4
 	Partial  bool   // a real cluster may have files here that the simulator lacks
 	Checked  bool   // MountError reports if it puts a directory on a file, or the reverse
-	Used     *bool  // unless it is nil, a lookup of a path in the mount sets it
 }
 
 // FS is a container's view of its volumes. Its methods take absolute paths.
@@ -182,9 +181,6 @@ func (f *FS) locate(name string) location {
 		if Within(name, f.mounts[i].Path) {
 			at.mount = &f.mounts[i]
 		}
-	}
-	if at.mount.Used != nil {
-		*at.mount.Used = true
 	}
 	if at.node = at.mount.Volume.find(at.inVolume()); at.node == nil && f.holdsMount(name) {
 		at.node = emptyDir

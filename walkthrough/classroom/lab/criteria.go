@@ -27,6 +27,9 @@ func (l *Lab) parseCriteria() (err error) {
 		Manifests: l.Manifests, Namespace: l.Namespace, Names: slices.Collect(maps.Keys(l.Names)),
 		CheckCommand: checkCommand,
 	}
+	for _, p := range l.Parts {
+		options.Parts = append(options.Parts, p.Name)
+	}
 	if l.criteria, err = criteria.Parse(l.files["lab.yaml"], options); err != nil {
 		return err
 	}

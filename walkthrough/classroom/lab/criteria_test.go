@@ -56,7 +56,7 @@ func TestHiddenCriteriaStayWithTheTeacher(t *testing.T) {
 			t.Errorf("the check: %+v", h)
 		}
 	}
-	class, err := l.GradeOne(t.Context(), dir, 10*time.Minute)
+	class, err := l.GradeOne(t.Context(), dir, Grading{Timeout: 10 * time.Minute})
 	must(t, err)
 	var out strings.Builder
 	must(t, class.Gradescope(&out))

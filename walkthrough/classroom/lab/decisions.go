@@ -5,7 +5,6 @@ package lab
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -14,6 +13,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"kuberow/walkthrough/classroom/internal/criteria"
 )
 
 // An Override is a score that the teacher gave in place of the sum of the criteria.
@@ -24,21 +25,51 @@ type Override struct {
 }
 
 // Decide applies the teacher's decisions to a class that has not been scaled. After an error, no score may be used.
-func (l *Lab) Decide(ctx context.Context, c *Class, d *Decisions) error {
+// The class must have been graded with them, by [Lab.GradeWith].
+func (l *Lab) Decide(c *Class, d *Decisions) error {
 	if err := d.read(); err != nil { // the teacher may have saved it during the grading
 		return err
 	}
+	return cmp.Or(d.checkDays(c, d.penalty), d.applyTo(c))
+}
+
+// checkDecisions tries the decisions on submissions that are not graded yet. It accepts nil.
+func (l *Lab) checkDecisions(c *Class, d *Decisions) error {
+	if d == nil || l.criteria == nil {
+		return nil
+	}
+	trial := Class{Handins: slices.Clone(c.Handins)}
+	for i := range trial.Handins {
+		h := &trial.Handins[i]
+		h.Notes = nil
+		for _, criterion := range l.criteria {
+			r := Result{Criterion: criterion.Name, Review: "not graded yet"}
+			r.setWorth(criterion.Points)
+			h.Results = append(h.Results, r)
+		}
+	}
+	known := *d
+	if l.files["grade.sql"] != nil { // only grading tells its criteria, and the total
+		known.rows = slices.DeleteFunc(slices.Clone(d.rows), func(row decision) bool {
+			return !slices.ContainsFunc(l.criteria, func(c criteria.Criterion) bool { return cellKey(c.Name) == cellKey(row.criterion) })
+		})
+	}
+	return known.applyTo(&trial)
+}
+
+func (d *Decisions) applyTo(c *Class) error {
 	maximum := c.maximum()
 	var mistakes []error
 	for i := range c.Handins {
 		h := &c.Handins[i]
-		if err := l.identifyWork(ctx, h); err != nil {
-			h.Notes = append(h.Notes, "no decision can apply, because the work could not be read: "+said(err.Error()))
+		if h.unreadable != "" {
+			h.Notes = append(h.Notes, "no decision can apply, because the work could not be read: "+h.unreadable)
 			continue
 		}
+		h.identifyWork()
 		decided := map[string]decision{}
 		for _, row := range d.rows {
-			if row.work != h.work || row.points == "" {
+			if row.work != h.work || row.points == "" || row.isDaysLate() {
 				continue
 			}
 			first, isRepeated := decided[cellKey(row.criterion)]
@@ -49,20 +80,15 @@ func (l *Lab) Decide(ctx context.Context, c *Class, d *Decisions) error {
 				mistakes = append(mistakes, d.mistakeIn(row, fmt.Errorf("it contradicts row %d", first.row)))
 			}
 		}
+		d.deductDays(h)
 		h.Points = int(h.Score())
 	}
-	return cmp.Or(ctx.Err(), errors.Join(mistakes...))
+	return errors.Join(mistakes...)
 }
 
 // identifyWork includes the student's name, so that a copy does not inherit the original's decisions.
-func (l *Lab) identifyWork(ctx context.Context, h *Handin) (err error) {
-	if h.repository != nil {
-		if h.digest, err = h.repository.Digest(ctx, l.Folder, ""); err != nil {
-			return err
-		}
-	}
+func (h *Handin) identifyWork() {
 	h.work = fmt.Sprintf("w%.8x", sha256.Sum256([]byte(norm.NFC.String(h.Student)+"\n"+h.digest)))
-	return nil
 }
 
 // cellKey ignores what a spreadsheet or a teacher may change in a name: its case, its spaces, its leading zeros, and
@@ -125,6 +151,7 @@ func (r *Result) decide(row decision) error {
 	r.Awarded = &points
 	r.Passed = row.points != "failed" && round(points) == round(r.worth())
 	r.Review = ""
+	r.Remedy = ""
 	r.Seen = strings.TrimSuffix("decided by the teacher: "+row.reason, ": ")
 	r.CommonSeen = ""
 	r.Details = ""
@@ -168,12 +195,16 @@ func (d *Decisions) Update(c *Class, log io.Writer) error {
 			totals = append(totals, h.blankRow(wholeScore, c.maximum(), ""))
 		}
 	}
-	if rows := slices.Concat(open, totals); len(rows) > 0 {
+	late := d.lateRows(c)
+	if rows := slices.Concat(open, totals, late); len(rows) > 0 {
 		if err := d.add(rows); err != nil {
 			return fmt.Errorf("add rows to the decisions: %w", err)
 		}
 		_, _ = fmt.Fprintf(log, "\nAdded %s to %s: %d to decide, and %d in which you can override a total.\n",
 			plural(float64(len(rows)), "row"), d.path, len(open), len(totals))
+	}
+	if late != nil {
+		_, _ = fmt.Fprintf(log, "In the rows %s, enter a student's days under points.\n", daysLateRow)
 	}
 	return nil
 }
@@ -209,7 +240,12 @@ func (d *Decisions) unapplied(c *Class) (lines []string) {
 	for _, row := range d.rows {
 		about := fmt.Sprintf("row %d, %s, %s: ", row.row, row.student, row.criterion)
 		switch {
-		case row.points == "" || current[subject(row)]:
+		case row.points == "":
+		case row.isDaysLate():
+			if len(c.Handins) > 1 && !slices.ContainsFunc(c.Handins, func(h Handin) bool { return row.isAbout(&h) }) {
+				lines = append(lines, about+"no submission has this student and file")
+			}
+		case current[subject(row)]:
 		case students[cellKey(row.student)]:
 			lines = append(lines, about+"it lapsed, because the work has changed")
 		case len(c.Handins) > 1: // otherwise the teacher asked for one student

@@ -32,6 +32,8 @@ type Decisions struct {
 	isNew bool // the file is missing or empty
 	table *lms.Table
 	rows  []decision
+
+	penalty float64 // in percent for each day late
 }
 
 // A decision is a row. It decides nothing while its points are empty.
@@ -40,7 +42,7 @@ type decision struct {
 	student, criterion string
 	points, maximum    string
 	reason, question   string
-	work               string
+	file, work         string
 }
 
 // OpenDecisions reads a file, which need not exist yet. It rejects one that a student could have supplied.
@@ -107,7 +109,7 @@ func (d *Decisions) read() error {
 			row: r.Number, student: r.Cells["student"], criterion: r.Cells["criterion"],
 			points: strings.ToLower(r.Cells["points"]), maximum: r.Cells["maximum"],
 			reason:   strings.Join(strings.Fields(r.Cells["reason"]), " "), // reports give it one line
-			question: r.Cells["question"], work: strings.ToLower(r.Cells["work"]),
+			question: r.Cells["question"], file: r.Cells["file"], work: strings.ToLower(r.Cells["work"]),
 		}
 		d.rows = append(d.rows, row)
 		mistakes = append(mistakes, d.mistakeIn(row, row.checkForm()))
@@ -127,9 +129,13 @@ var workForm = lazyregexp.New(`^w[0-9a-f]{16}$`)
 
 // checkForm finds the mistakes that show before any submission is graded.
 func (row decision) checkForm() error {
-	_, isNumber := parseNumber(row.points)
+	number, isNumber := parseNumber(row.points)
 	switch {
 	case row.points == "":
+		return nil
+	case row.isDaysLate() && (!isNumber || number < 0 || number > maxDaysLate):
+		return fmt.Errorf("points must be a number of days from 0 to %d, not %q", maxDaysLate, said(row.points))
+	case row.isDaysLate():
 		return nil
 	case !isNumber && row.points != "passed" && row.points != "failed":
 		return fmt.Errorf("points must be a number, passed or failed, not %q", said(row.points))

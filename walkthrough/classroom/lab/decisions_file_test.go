@@ -18,7 +18,7 @@ func decideWith(t *testing.T, text string, encode func(string) string) (scores, 
 	class := undecidedClass()
 	class.Handins = append(class.Handins, Handin{Student: "di", Refused: "damaged"})
 	for _, h := range class.Handins {
-		must(t, l.identifyWork(t.Context(), &h))
+		h.identifyWork()
 		text = strings.ReplaceAll(text, strings.ToUpper(h.Student), h.work)
 	}
 	before = encode(text)
@@ -26,7 +26,7 @@ func decideWith(t *testing.T, text string, encode func(string) string) (scores, 
 	must(t, os.WriteFile(path, []byte(before), 0o600))
 	d, err := OpenDecisions(path, t.TempDir())
 	if err == nil {
-		err = l.Decide(t.Context(), class, d)
+		err = l.Decide(class, d)
 	}
 	if err != nil {
 		return "", before, contents(t, path), err

@@ -88,7 +88,7 @@ func printJSON(out io.Writer, value any) error {
 
 // gradescopeResults is results.json in Gradescope's autograder specification.
 type gradescopeResults struct {
-	Score        float64          `json:"score"`
+	Score        *float64         `json:"score,omitempty"`
 	Output       string           `json:"output"`
 	OutputFormat string           `json:"output_format"`
 	TestFormat   string           `json:"test_output_format"`
@@ -106,8 +106,8 @@ type gradescopeTest struct {
 	Visibility string `json:"visibility,omitempty"` // Gradescope hides the total while any test is hidden
 }
 
-// Gradescope prints results.json for one student's upload. An invalid upload scores 0, with an explanation.
-// If the checker failed, it prints nothing, so that no score is recorded. Undecided criteria hide the total.
+// Gradescope prints results.json for one student's upload. Undecided or ungraded work gets only its feedback, without
+// any score. If the checker failed, it prints nothing.
 func (c *Class) Gradescope(out io.Writer) error {
 	if err := c.Err(); err != nil {
 		return err
@@ -119,10 +119,13 @@ func (c *Class) Gradescope(out io.Writer) error {
 			len(c.Handins), submission.Suffix)
 	case c.Handins[0].Results == nil && !c.Handins[0].hasScore():
 		results.Output = "Not graded: " + c.Handins[0].Refused
+	case c.Handins[0].withheld():
+		results.Output = c.feedbackFor(&c.Handins[0])
+		return printJSON(out, results)
 	default:
 		h := &c.Handins[0]
-		results.Score = h.Score()
-		results.Output = strings.Join(append([]string{"Submitted by " + h.Student}, h.Notes...), "\nNote: ") + c.openTests(h)
+		results.Score = new(h.Score())
+		results.Output = strings.Join(append([]string{"Submitted by " + h.Student}, h.Notes...), "\nNote: ")
 		for i, r := range slices.Concat(h.Results, c.onlyChecked) {
 			if i >= len(h.Results) {
 				r.setWorth(0)
@@ -132,8 +135,7 @@ func (c *Class) Gradescope(out io.Writer) error {
 				test.Status = ""
 				test.Output = strings.TrimSpace("Undecided: " + r.Review + "\n" + test.Output)
 			}
-			isOpen := r.undecided() && h.withheld() && i < len(h.Results)
-			if isOpen || slices.Contains(c.hidden, r.Criterion) {
+			if slices.Contains(c.hidden, r.Criterion) {
 				test.Visibility = "after_published"
 			}
 			results.Tests = append(results.Tests, test)
@@ -144,24 +146,4 @@ func (c *Class) Gradescope(out io.Writer) error {
 		results.Output = strings.Join(slices.Concat([]string{results.Output}, h.allFindings(), h.gradedBy()), "\n")
 	}
 	return printJSON(out, results)
-}
-
-// openTests names the undecided criteria, whose tests a student cannot see. It only counts the hidden ones.
-func (c *Class) openTests(h *Handin) string {
-	if !h.withheld() {
-		return ""
-	}
-	text := "\nThere is no total until the teacher has decided:"
-	hidden := 0
-	for _, r := range h.Results {
-		if r.undecided() && slices.Contains(c.hidden, r.Criterion) {
-			hidden++
-		} else if r.undecided() {
-			text += fmt.Sprintf("\n- %s (%s): %s", r.title(), plural(r.worth(), "point"), r.Review)
-		}
-	}
-	if hidden > 0 {
-		text += "\n- " + plural(float64(hidden), "hidden test")
-	}
-	return text
 }

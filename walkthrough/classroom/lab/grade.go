@@ -31,11 +31,39 @@ type Class struct {
 	onlyChecked   []Result // of the student's check, under titles that the grade lacks
 }
 
+// Students is what the teacher states about a folder of manifests.
+type Students string
+
+// The values of --students.
+const (
+	Unstated  Students = "" // a folder that could be either is refused
+	One       Students = "one"
+	Many      Students = "many"
+	likeliest Students = "likeliest"
+)
+
+// Grading has the teacher's choices. Only Timeout is required.
+type Grading struct {
+	Timeout     time.Duration       // for each submission
+	Progress    func(done, all int) // is called after each
+	Gradebook   *Gradebook
+	Decisions   *Decisions
+	Cache       *Cache
+	Students    Students
+	Deadline    time.Time // for commits
+	LatePenalty float64   // in percent for each day
+}
+
 // Grade grades the submissions in a file, folder or archive, each within a time limit.
 // It calls progress after each one. Use [Class.Err] to learn whether the checker worked.
 func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progress func(done, all int)) (*Class, error) {
+	return l.GradeWith(ctx, path, Grading{Timeout: each, Progress: progress, Students: likeliest})
+}
+
+// GradeWith is [Lab.Grade] with the teacher's choices. It checks the decisions first, and [Lab.Decide] applies them.
+func (l *Lab) GradeWith(ctx context.Context, path string, g Grading) (*Class, error) {
 	if l.Manifests {
-		return l.gradeManifests(ctx, manifests.Roster{}, path, each, progress)
+		return l.gradeManifests(ctx, path, g)
 	}
 	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
@@ -47,7 +75,14 @@ func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progre
 		return nil, err
 	}
 	uploads, earlier := latestAttempts(uploads)
-	verdicts, err := l.gradeAll(ctx, dir, uploads, each, progress)
+	var expected Class // the name in a submission may turn out to be another
+	for _, u := range uploads {
+		expected.Handins = append(expected.Handins, Handin{Student: studentOf(u.source), File: u.source, digest: u.digest})
+	}
+	if err := cmp.Or(g.Decisions.checkDays(&expected, g.LatePenalty), l.checkDecisions(&expected, g.Decisions)); err != nil {
+		return nil, err
+	}
+	verdicts, err := l.gradeAll(ctx, dir, uploads, g)
 	if err != nil {
 		return nil, err
 	}
@@ -88,9 +123,7 @@ func (c *Class) Err() error {
 }
 
 // gradeAll keeps its temporary files in dir.
-func (l *Lab) gradeAll(
-	ctx context.Context, dir string, uploads []upload, each time.Duration, progress func(done, all int),
-) ([]verdict, error) {
+func (l *Lab) gradeAll(ctx context.Context, dir string, uploads []upload, g Grading) ([]verdict, error) {
 	if err := l.requireGrader(); err != nil && l.rubric == nil {
 		return nil, err
 	}
@@ -98,12 +131,15 @@ func (l *Lab) gradeAll(
 	if err := makeEmpty(ctx, empty); err != nil {
 		return nil, err
 	}
-	return judgeAll(ctx, len(uploads), progress, func(i int) verdict {
+	results := g.Cache.forLab(l, g.Timeout, manifests.Helm{})
+	return judgeAll(ctx, len(uploads), g.Progress, func(i int) verdict {
 		u, scratch := uploads[i], filepath.Join(dir, fmt.Sprint(i, ".db"))
 		defer os.Remove(scratch) // a class may fill a disk
-		v := judged(ctx, each, &task{
-			Lab: l.Name, Files: l.files, Checking: l.checking, Rubric: l.rubric,
-			Handin: u.path, Scratch: scratch, Empty: empty,
+		v := results.get(u.digest, func() verdict {
+			return judged(ctx, g.Timeout, &task{
+				Lab: l.Name, Files: l.files, Checking: l.checking, Rubric: l.rubric,
+				Handin: u.path, Scratch: scratch, Empty: empty,
+			})
 		})
 		h := &v.Handin
 		h.Student, h.File, h.Uploader = cmp.Or(h.Student, u.uploader.Name, studentOf(u.source)), u.source, u.uploader
@@ -121,7 +157,7 @@ func judgeAll(ctx context.Context, n int, progress func(done, all int), judge fu
 		verdicts[i] = judge(i)
 		mu.Lock()
 		defer mu.Unlock()
-		if done++; ctx.Err() == nil {
+		if done++; ctx.Err() == nil && progress != nil {
 			progress(done, n)
 		}
 	})

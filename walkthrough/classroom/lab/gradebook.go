@@ -16,11 +16,18 @@ const maxGradebookBytes = 32 << 20
 type Gradebook struct {
 	book   *lms.Gradebook
 	output string
+	files  ownFiles
 	clones bool // the submissions are repositories
 }
 
 // OpenGradebook reads a gradebook. An empty column is detected, and an empty output is a new file next to path.
 func (l *Lab) OpenGradebook(path, column, output string) (*Gradebook, error) {
+	return l.ReopenGradebook(path, column, output, "", nil)
+}
+
+// ReopenGradebook is [Lab.OpenGradebook], but may replace the copy that it wrote for the same lab, column and submissions.
+func (l *Lab) ReopenGradebook(path, column, output, submissions string, cache *Cache) (*Gradebook, error) {
+	files := ownFiles{cache, fmt.Sprintf("gradebook %q %q %q", l.Name, column, filepath.Clean(submissions))}
 	if info, err := os.Stat(path); err == nil && info.Size() > maxGradebookBytes {
 		return nil, fmt.Errorf("the gradebook %s is larger than %d MB", path, maxGradebookBytes>>20)
 	}
@@ -36,14 +43,14 @@ func (l *Lab) OpenGradebook(path, column, output string) (*Gradebook, error) {
 		ext := filepath.Ext(path)
 		stem := strings.TrimSuffix(path, ext) + "-graded"
 		output = stem + ext
-		for n := 2; exists(output); n++ {
+		for n := 2; !files.mayWrite(output); n++ {
 			output = fmt.Sprintf("%s-%d%s", stem, n, ext)
 		}
 	}
-	if exists(output) {
+	if !files.mayWrite(output) {
 		return nil, existsError(output)
 	}
-	return &Gradebook{book, output, l.Manifests}, nil
+	return &Gradebook{book, output, files, l.Manifests}, nil
 }
 
 // Maximum returns the highest score that the gradebook states for its column, or 0.
@@ -57,7 +64,7 @@ func (g *Gradebook) Fill(c *Class, log io.Writer) error {
 	var scores []lms.Score
 	for _, h := range c.Handins {
 		scores = append(scores, lms.Score{
-			Student: h.Student, File: h.File, Uploader: h.Uploader, Points: h.Score(),
+			Student: h.Student, File: h.File, Uploader: h.Uploader, Points: h.Score(), Feedback: c.feedbackFor(&h),
 			Ungraded: h.Results == nil && !h.hasScore(), Withheld: h.withheld(), Clone: g.clones && h.Uploader.ID == "",
 		})
 	}
@@ -69,7 +76,7 @@ func (g *Gradebook) Enter(scores []lms.Score, maximum float64, log io.Writer) er
 	report := g.book.Fill(scores, maximum)
 	filled, err := g.book.Bytes()
 	if err == nil {
-		err = writeNew(g.output, filled)
+		err = g.files.write(g.output, filled)
 	}
 	if err != nil {
 		return fmt.Errorf("write the gradebook: %w", err)

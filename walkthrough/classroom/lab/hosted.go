@@ -27,7 +27,7 @@ func (l *Lab) GradeEach(ctx context.Context, files [][]byte, each time.Duration)
 			return nil, err
 		}
 	}
-	verdicts, err := l.gradeAll(ctx, dir, uploads, each, func(int, int) {})
+	verdicts, err := l.gradeAll(ctx, dir, uploads, Grading{Timeout: each})
 	handins := make([]Handin, len(verdicts))
 	for i, v := range verdicts {
 		handins[i] = v.Handin

@@ -60,6 +60,8 @@ type verdict struct {
 
 	// Final is false for the points that a process writes before it has finished the feedback.
 	Final bool
+	// Incomplete means that the search for problems failed.
+	Incomplete bool
 	// Reusable means that the process can take another task.
 	Reusable bool
 

@@ -27,7 +27,7 @@ func (l *Lab) tryManifests(ctx context.Context, answers []answer, out io.Writer)
 	if err := l.CompileQueries(ctx); err != nil {
 		return err
 	}
-	verdicts, err := l.runManifestTasks(ctx, tasks, ManifestTimeout, func(int, int) {})
+	verdicts, err := l.runManifestTasks(ctx, tasks, nil, Grading{Timeout: ManifestTimeout})
 	if err != nil {
 		return err
 	}

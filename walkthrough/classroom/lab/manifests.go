@@ -10,9 +10,12 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/jmoiron/sqlx"
+
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"kuberow/internal/base/archive"
 	"kuberow/internal/base/version"
@@ -39,21 +42,35 @@ func (l *Lab) checkManifestSettings() error {
 	switch {
 	case !l.Manifests && (l.Steps != nil || l.Folder != "" || l.Namespace != ""):
 		return errors.New("steps, folder and namespace require \"manifests: true\"")
+	case !l.Manifests && (l.Parts != nil || l.Chart != "" || l.Release != ""):
+		return errors.New("parts, chart and release require \"manifests: true\"")
 	case !l.Manifests:
 		return nil
+	case l.Parts != nil && (l.Chart != "" || l.files["grade.sql"] != nil || l.files["check.sql"] != nil):
+		return errors.New("a lab with parts has several clusters, so it cannot have a query, and a chart belongs in a part")
+	case l.hasChart() != (l.Release != ""):
+		return errors.New("chart and release require each other; release is the name that helm install would get")
+	case l.hasChart() && (len(l.Release) > 53 || validation.IsDNS1123Subdomain(l.Release) != nil):
+		return errors.New("release must have at most 53 lowercase letters, digits, hyphens and dots")
+	case l.Chart != "" && manifests.CheckPattern(l.Chart) != nil:
+		return fmt.Errorf("chart: %w", manifests.CheckPattern(l.Chart))
 	case l.Members > 1 || l.SystemPods || l.PracticeMinutes > 0 || l.PodSimulation == server.SimulateReady:
 		return errors.New("manifests cannot be combined with members, systemPods, practiceMinutes or " +
 			"\"podSimulation: ready\"")
 	case len(l.wordLists()) > 0:
 		return errors.New("with manifests, each entry of names must be a query, because all students get the same task")
 	}
-	return manifestgrade.CheckSteps(l.Steps)
+	return errors.Join(manifestgrade.CheckSteps(l.Steps), manifestgrade.CheckParts(l.Parts))
+}
+
+func (l *Lab) hasChart() bool {
+	return l.Chart != "" || slices.ContainsFunc(l.Parts, func(p manifestgrade.Part) bool { return p.Chart != "" })
 }
 
 // GradeOne is Grade for a path that is known to hold one student's work, whatever its folders look like.
 // The result is meant for that student, so it also records which criteria the students' check omits.
-func (l *Lab) GradeOne(ctx context.Context, path string, limit time.Duration) (*Class, error) {
-	class, err := l.gradeOne(ctx, path, limit, false)
+func (l *Lab) GradeOne(ctx context.Context, path string, g Grading) (*Class, error) {
+	class, err := l.gradeOne(ctx, path, g, false)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +82,7 @@ func (l *Lab) GradeOne(ctx context.Context, path string, limit time.Duration) (*
 	if !l.OffersCheck() || !l.gradesMoreThanCheck() || len(class.Handins) != 1 {
 		return class, nil
 	}
-	checked, err := l.checker().gradeOne(ctx, path, limit, false)
+	checked, err := l.checker().gradeOne(ctx, path, Grading{Timeout: g.Timeout}, false)
 	if err != nil {
 		return nil, err
 	}
@@ -73,15 +90,15 @@ func (l *Lab) GradeOne(ctx context.Context, path string, limit time.Duration) (*
 	return class, nil
 }
 
-func (l *Lab) gradeOne(ctx context.Context, path string, limit time.Duration, own bool) (*Class, error) {
+func (l *Lab) gradeOne(ctx context.Context, path string, g Grading, own bool) (*Class, error) {
 	if !l.Manifests {
-		return l.Grade(ctx, path, limit, func(int, int) {})
+		return l.GradeWith(ctx, path, g)
 	}
 	if _, err := os.Stat(archive.ExistingPart(path)); err != nil {
 		return nil, err
 	}
 	tasks := []manifestgrade.Task{{Submission: manifests.One(path), Own: own}}
-	return l.gradeTasks(ctx, tasks, limit, func(int, int) {})
+	return l.gradeTasks(ctx, tasks, g)
 }
 
 // CheckFolder grades a student's own manifests with the check that the lab offers, or else as the teacher does.
@@ -94,7 +111,7 @@ func (l *Lab) CheckFolder(ctx context.Context, path string) (*Handin, error) {
 	case !l.CanGrade():
 		return nil, errors.New("this lab offers no check; compare your work with its task.md")
 	}
-	class, err := l.gradeOne(ctx, path, ManifestTimeout, true)
+	class, err := l.gradeOne(ctx, path, Grading{Timeout: ManifestTimeout}, true)
 	if err != nil {
 		return nil, err
 	}
@@ -104,28 +121,24 @@ func (l *Lab) CheckFolder(ctx context.Context, path string) (*Handin, error) {
 	return &class.Handins[0], nil
 }
 
-// GradeFor is Grade for the students of a gradebook, which may be nil. Their names identify a folder as a class.
-func (l *Lab) GradeFor(
-	ctx context.Context, g *Gradebook, path string, each time.Duration, progress func(done, all int),
-) (*Class, error) {
-	if g == nil || !l.Manifests {
-		return l.Grade(ctx, path, each, progress)
+func (l *Lab) gradeManifests(ctx context.Context, path string, g Grading) (*Class, error) {
+	roster := manifests.Roster{IsClass: g.Students == Many}
+	if g.Gradebook != nil { // its names identify a folder as a class
+		roster.Gradebook = g.Gradebook.book
 	}
-	return l.gradeManifests(ctx, manifests.Roster{Gradebook: g.book}, path, each, progress)
-}
-
-func (l *Lab) gradeManifests(
-	ctx context.Context, roster manifests.Roster, path string, each time.Duration, progress func(done, all int),
-) (*Class, error) {
 	found, others, err := roster.Find(ctx, path, "")
 	if err != nil {
 		return nil, fmt.Errorf("find submissions: %w", err)
+	}
+	if g.Students == One {
+		found = []manifests.Submission{manifests.One(path)}
+		others = nil
 	}
 	tasks := make([]manifestgrade.Task, len(found))
 	for i, s := range found {
 		tasks[i].Submission = s
 	}
-	class, err := l.gradeTasks(ctx, tasks, each, progress)
+	class, err := l.gradeTasks(ctx, tasks, g)
 	if err != nil {
 		return nil, err
 	}
@@ -139,39 +152,83 @@ func (l *Lab) gradeManifests(
 	}
 	// Names cannot tell one student's parts from a class. A roster, an account, a clone or a complete answer can.
 	isStudent := func(h Handin) bool { return h.Passed() || h.Uploader.ID != "" || exists(filepath.Join(h.File, ".git")) }
-	if len(found) > 1 && roster.Matches(found...) < 2 && !slices.ContainsFunc(class.Handins, isStudent) {
-		for i := range class.Handins {
-			class.Handins[i].Notes = append(class.Handins[i].Notes, separateFolders)
-		}
+	isKnown := len(found) < 2 || roster.Matches(found...) > 1 || slices.ContainsFunc(class.Handins, isStudent)
+	if !isKnown && g.Students == Unstated {
+		return nil, fmt.Errorf("the %d folders in %s may be one student's work or a class; "+
+			"add --students=one or --students=many", len(found), path)
 	}
 	return class, nil
 }
 
-const separateFolders = "graded as separate students; if these folders are one student's work, add a README next to them"
-
-func (l *Lab) gradeTasks(
-	ctx context.Context, tasks []manifestgrade.Task, each time.Duration, progress func(done, all int),
-) (*Class, error) {
-	verdicts, err := l.runManifestTasks(ctx, tasks, each, progress)
+func (l *Lab) gradeTasks(ctx context.Context, tasks []manifestgrade.Task, g Grading) (*Class, error) {
+	dir, err := os.MkdirTemp("", "kuberow-lab-")
 	if err != nil {
 		return nil, err
 	}
-	class := &Class{Lab: l.Name, doubtedImages: doubtedImages(verdicts)}
+	defer func() { _ = os.RemoveAll(dir) }()
+	class := &Class{Lab: l.Name, Handins: make([]Handin, len(tasks))}
+	keys := make([]string, len(tasks))
+	for i, t := range tasks {
+		class.Handins[i] = Handin{Student: t.Submission.Student, File: t.Submission.Source(), Uploader: t.Submission.Uploader}
+	}
+	if err := g.Decisions.checkDays(class, g.LatePenalty); err != nil {
+		return nil, err
+	}
+	abreast(len(tasks), func(i int) {
+		keys[i] = l.prepare(ctx, &tasks[i].Submission, &class.Handins[i], filepath.Join(dir, fmt.Sprint(i)), g)
+	})
+	if err := l.checkDecisions(class, g.Decisions); err != nil {
+		return nil, err
+	}
+	verdicts, err := l.runManifestTasks(ctx, tasks, keys, g)
+	if err != nil {
+		return nil, err
+	}
+	class.doubtedImages = doubtedImages(verdicts)
 	grader := fmt.Sprintf("kuberow %s, lab digest %s", version.String(), l.Digest())
 	for i, v := range verdicts {
-		v.Handin.File = tasks[i].Submission.Source()
-		v.Handin.Uploader = tasks[i].Submission.Uploader
-		v.Handin.Grader = grader
-		v.Handin.repository = &tasks[i].Submission
-		class.Handins = append(class.Handins, v.Handin)
+		h := &class.Handins[i]
+		h.Results = v.Handin.Results
+		h.Refused = v.Handin.Refused
+		h.Findings = v.Handin.Findings
+		h.Notes = append(h.Notes, v.Handin.Notes...)
+		h.Grader = grader
 	}
 	class.agree()
 	class.annotate(false)
 	return class, nil
 }
 
+// prepare replaces a repository with a copy of the commit that counts, in dir, and identifies the files.
+// It returns their key in the cache, or "".
+func (l *Lab) prepare(ctx context.Context, s *manifests.Submission, h *Handin, dir string, g Grading) string {
+	if !g.Deadline.IsZero() && s.Refused == "" {
+		commit, err := s.CopyCommit(g.Deadline.Add(time.Duration(g.Decisions.daysLate(h)*float64(24*time.Hour))), dir)
+		if err != nil {
+			s.Refused = said(err.Error())
+			return ""
+		}
+		s.Paths = [][]byte{[]byte(filepath.ToSlash(dir))}
+		h.Commit = fmt.Sprintf("%.12s of %s", commit.Hash, commit.Time.Format("2006-01-02 15:04 -0700"))
+		if commit.Superseded {
+			h.Notes = append(h.Notes, "commits after the deadline were not graded")
+		}
+	}
+	if g.Decisions == nil && g.Cache == nil {
+		return ""
+	}
+	digests, err := s.Digest(ctx, l.Folder, "")
+	if err != nil {
+		h.unreadable = said(err.Error())
+		return ""
+	}
+	h.digest = digests.Work
+	return fmt.Sprintf("%q %v %s", s.Student, s.Uploader, digests.All)
+}
+
+// runManifestTasks takes a key for each task whose result may be kept, or nil.
 func (l *Lab) runManifestTasks(
-	ctx context.Context, tasks []manifestgrade.Task, each time.Duration, progress func(done, all int),
+	ctx context.Context, tasks []manifestgrade.Task, keys []string, g Grading,
 ) ([]verdict, error) {
 	if err := l.requireGrader(); err != nil {
 		return nil, err
@@ -181,24 +238,46 @@ func (l *Lab) runManifestTasks(
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	start, err := l.setUpOnce(ctx, filepath.Join(dir, "setup"))
-	if err != nil {
-		return nil, fmt.Errorf("set up lab %s: %w", l.Name, err)
+	var helm manifests.Helm
+	if l.hasChart() {
+		if helm, err = manifests.FindHelm(ctx, dir); err != nil {
+			return nil, err
+		}
 	}
+	var notSetUp error
+	setUp := sync.OnceValue(func() (start string) {
+		start, notSetUp = l.setUpOnce(ctx, filepath.Join(dir, "setup"))
+		return start
+	})
 	var pool workerPool
 	defer pool.close()
-	return judgeAll(ctx, len(tasks), progress, func(i int) verdict {
+	results := g.Cache.forLab(l, g.Timeout, helm)
+	verdicts, err := judgeAll(ctx, len(tasks), g.Progress, func(i int) verdict {
 		t := tasks[i]
 		if t.Submission.Refused != "" {
 			return verdict{Handin: Handin{Student: t.Submission.Student, Refused: t.Submission.Refused}}
 		}
-		t.Start = start
-		t.Dir = filepath.Join(dir, fmt.Sprint(i))
-		defer func() { _ = os.RemoveAll(t.Dir) }()
-		v := pool.judge(ctx, each, &task{Lab: l.Name, Files: l.files, Checking: l.checking, Manifests: &t})
+		var key string
+		if keys != nil {
+			key = keys[i]
+		}
+		v := results.get(key, func() verdict {
+			t.Start = setUp()
+			if notSetUp != nil {
+				return verdict{}
+			}
+			t.Helm = helm
+			t.Dir = filepath.Join(dir, fmt.Sprint(i))
+			defer func() { _ = os.RemoveAll(t.Dir) }()
+			return pool.judge(ctx, g.Timeout, &task{Lab: l.Name, Files: l.files, Checking: l.checking, Manifests: &t})
+		})
 		v.Handin.Student = t.Submission.Student
 		return v
 	})
+	if notSetUp != nil {
+		return nil, fmt.Errorf("set up lab %s: %w", l.Name, notSetUp)
+	}
+	return verdicts, err
 }
 
 // setUpOnce runs the lab's setup, and returns the path of the resulting database.
@@ -221,13 +300,13 @@ func typeWithoutWaiting(ctx context.Context, d *play.Desk, line string) error {
 // forManifests describes the lab to package manifestgrade. Such a lab has no word lists, so no result has a Title.
 func (l *Lab) forManifests() *manifestgrade.Lab {
 	starters := l.starterFiles()
-	parsing := manifests.Options{Folder: l.Folder, Namespace: l.Namespace}
+	parsing := manifests.Options{Folder: l.Folder, Namespace: l.Namespace, Chart: l.Chart}
 	for _, name := range starters {
 		parsing.Starters = append(parsing.Starters, l.files[name])
 	}
 	described := &manifestgrade.Lab{
 		Name: l.Name, Parsing: parsing, Images: l.Images, Names: l.Names, Steps: l.Steps, Criteria: l.automaticCriteria(),
-		Nodes:     l.Nodes,
+		Nodes: l.Nodes, Parts: l.Parts, Release: l.Release,
 		Query:     string(l.files["grade.sql"]),
 		WithFiles: func(d *play.Desk, do func() error) error { return l.attempt("").within(d, starters, do) },
 	}
@@ -271,17 +350,20 @@ func (v *verdict) setReport(report manifestgrade.Report) {
 	for _, r := range report.Results {
 		result := Result{
 			Criterion: r.Criterion, Passed: r.Passed, Seen: r.Seen, Details: r.Details, Hint: r.Hint, Review: r.Review,
+			Remedy: r.Remedy,
 		}
 		result.setWorth(r.Points)
 		v.Handin.Results = append(v.Handin.Results, result)
 	}
 	v.Steps = report.Steps
+	v.Incomplete = report.Incomplete
 	v.OtherPorts = report.OtherPorts
 	v.setDoubt(report.Doubt)
 }
 
 // InspectManifests is [Inspect] for the cluster in which a student's manifests are graded.
-func (l *Lab) InspectManifests(ctx context.Context, from string, use func(*play.Desk, string) error) error {
+// An empty part is the lab's first.
+func (l *Lab) InspectManifests(ctx context.Context, from, part string, use func(*play.Desk, string) error) error {
 	if !l.Manifests {
 		return errNotManifests
 	}
@@ -293,8 +375,8 @@ func (l *Lab) InspectManifests(ctx context.Context, from string, use func(*play.
 		if err != nil {
 			return "", err
 		}
-		task := manifestgrade.Task{Submission: s, Keep: filepath.Join(data, "cluster.db")}
-		verdicts, err := l.runManifestTasks(ctx, []manifestgrade.Task{task}, ManifestTimeout, func(int, int) {})
+		task := manifestgrade.Task{Submission: s, Part: part, Keep: filepath.Join(data, "cluster.db")}
+		verdicts, err := l.runManifestTasks(ctx, []manifestgrade.Task{task}, nil, Grading{Timeout: ManifestTimeout})
 		if err != nil {
 			return "", err
 		}

@@ -144,7 +144,7 @@ func TestGradescopeHidesWhatTheCheckOmits(t *testing.T) {
 		if check != "" {
 			l.files["check.sql"] = []byte(check)
 		}
-		class, err := l.GradeOne(t.Context(), dir, 10*time.Minute)
+		class, err := l.GradeOne(t.Context(), dir, Grading{Timeout: 10 * time.Minute})
 		must(t, err)
 		var out bytes.Buffer
 		must(t, class.Gradescope(&out))
@@ -194,7 +194,7 @@ func TestRosterIdentifiesAClass(t *testing.T) {
 	gradebook, err := l.OpenGradebook(roster, "", "")
 	must(t, err)
 	dir := writeRepositories(t, map[string]string{"ada": pageManifest, "app": loginManifest})
-	class, err := l.GradeFor(t.Context(), gradebook, dir, 10*time.Minute, func(int, int) {})
+	class, err := l.GradeWith(t.Context(), dir, Grading{Gradebook: gradebook, Timeout: 10 * time.Minute})
 	must(t, err)
 	must(t, gradebook.Fill(class, io.Discard))
 	filled, err := os.ReadFile(gradebook.output)

@@ -102,6 +102,12 @@ func (l *Lab) studentSpec() map[string]any {
 	if l.Manifests {
 		maps.Copy(spec, map[string]any{"manifests": true, "folder": l.Folder, "namespace": l.Namespace, "steps": steps})
 	}
+	if l.Parts != nil {
+		spec["parts"] = l.Parts
+	}
+	if l.hasChart() {
+		maps.Copy(spec, map[string]any{"chart": l.Chart, "release": l.Release})
+	}
 	return spec
 }
 

@@ -39,7 +39,7 @@ func (c *Class) Table(out io.Writer) {
 	for _, who := range c.Copies {
 		copies = append(copies, strings.Join(who, ", "))
 	}
-	section(out, "no score until you decide", c.byStudent((*Handin).reviews))
+	c.printUndecided(out)
 	section(out, "not graded", reasons)
 	section(out, "submitted the same cluster", copies)
 	c.printFindings(out)
@@ -256,7 +256,12 @@ func (c *Class) ranking(out io.Writer) {
 }
 
 // One prints a student's feedback, with that student's object names.
-func (h *Handin) One(out io.Writer) {
+func (h *Handin) One(out io.Writer) { h.print(out, nil) }
+
+// print leaves out the hidden criteria, which still count in the score.
+func (h *Handin) print(out io.Writer, hidden []string) {
+	shown := *h
+	shown.Results = slices.DeleteFunc(slices.Clone(h.Results), func(r Result) bool { return slices.Contains(hidden, r.Criterion) })
 	const indent, width = "        ", 80
 	if causes := h.causes(); causes != nil { // before the hints, which only guess
 		fmt.Fprintln(out, "Problems:")
@@ -266,7 +271,7 @@ func (h *Handin) One(out io.Writer) {
 		fmt.Fprintln(out)
 	}
 	defer section(out, "About the manifests:", h.remarks())
-	for _, r := range h.Results {
+	for _, r := range shown.Results {
 		fmt.Fprintf(out, "%s %4s  %s\n", r.mark(), formatPoints(r.worth()), plain(r.title(), 0))
 		if !r.Passed && r.earned() != 0 {
 			fmt.Fprintf(out, "%s%s of %s\n", indent, formatPoints(r.earned()), plural(r.worth(), "point"))
@@ -282,6 +287,10 @@ func (h *Handin) One(out io.Writer) {
 			fmt.Fprintln(out, screen.Wrap(plain(text, 0), indent, width))
 		}
 	}
+	if count := len(h.Results) - len(shown.Results); count > 0 {
+		fmt.Fprintf(out, "Not shown: %s, worth %s.\n", plural(float64(count), "hidden check"),
+			plural(h.sum(Result.worth)-shown.sum(Result.worth), "point"))
+	}
 	student := plain(h.Student, 64)
 	switch {
 	case h.hasScore():
@@ -294,8 +303,11 @@ func (h *Handin) One(out io.Writer) {
 	if h.hiddenPoints > 0 {
 		fmt.Fprintf(out, "The grade also has %s, which this check omits.\n", plural(h.hiddenPoints, "hidden point"))
 	}
-	for _, note := range slices.Concat(h.Notes, h.reviews()) {
+	for _, note := range slices.Concat(h.Notes, shown.reviews()) {
 		printLine(out, "", "Note: "+plain(note, 0))
+	}
+	if h.Commit != "" {
+		fmt.Fprintf(out, "This is for the commit %s.\n", h.Commit)
 	}
 	for _, line := range h.gradedBy() {
 		fmt.Fprintln(out, line)

@@ -24,6 +24,7 @@ type Result struct {
 	Title      string `json:"title,omitempty"`      // Criterion with the student's names, if different
 	CommonSeen string `json:"commonSeen,omitempty"` // Seen with the names in the lab's files, if different
 	Review     string `json:"review,omitempty"`     // what to decide, if the criterion is undecided
+	Remedy     string `json:"remedy,omitempty"`     // an entry of images that would decide it
 	Details    string `json:"details,omitempty"`    // Seen as several lines, with their places in the manifests
 
 	Manual  bool     `json:"manual,omitempty"`  // only a person can judge it
@@ -47,12 +48,16 @@ type Handin struct {
 	Findings []manifests.Finding `json:"findings,omitempty"`
 	Grader   string              `json:"grader,omitempty"` // for manifests, the build and the lab's digest
 
-	Override *Override `json:"override,omitempty"`
+	Commit string `json:"commit,omitempty"` // the one that counted at the deadline, and its date
 
-	hiddenPoints float64               // that a student's check omits
-	repository   *manifests.Submission // for manifests, whose digest is computed only on demand
-	digest       string                // of the submitted files
-	work         string                // the digest and the student, as in the teacher's decisions
+	Override *Override `json:"override,omitempty"`
+	Late     *Late     `json:"late,omitempty"`
+
+	hiddenPoints float64 // that a student's check omits
+	unreadable   string  // why there is no digest
+	hasNamesake  bool
+	digest       string // of the submitted files
+	work         string // the digest and the student, as in the teacher's decisions
 }
 
 // round removes the error of binary fractions, so that 0.1 + 0.2 is 0.3 and three thirds are 1.
@@ -88,7 +93,11 @@ func (h *Handin) Score() float64 {
 	if h.Results == nil {
 		return float64(h.Points)
 	}
-	return h.sum(Result.earned)
+	score := h.sum(Result.earned)
+	if h.Late != nil && score > 0 {
+		return round(score * (100 - h.Late.Percent) / 100)
+	}
+	return score
 }
 
 // Passed reports whether the submission was graded and meets every criterion that needs no person.
@@ -152,7 +161,7 @@ type (
 	handinFields Handin
 	handinJSON   struct {
 		Student *string  `json:"student"`
-		Points  *float64 `json:"points"` // null while the score is withheld
+		Points  *float64 `json:"points"` // null unless it has a score
 		*handinFields
 	}
 )
@@ -173,7 +182,7 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 // MarshalJSON implements json.Marshaler.
 func (h Handin) MarshalJSON() ([]byte, error) {
 	exact := handinJSON{&h.Student, nil, (*handinFields)(&h)}
-	if !h.withheld() {
+	if h.Override != nil || h.Refused == "" && !h.withheld() {
 		exact.Points = new(h.Score())
 	}
 	return json.Marshal(exact)

@@ -64,6 +64,9 @@ type spec struct {
 	Folder    string               `json:"folder"`    // the part of a repository that counts
 	Namespace string               `json:"namespace"` // of the objects that name none
 	Steps     []manifestgrade.Step `json:"steps"`
+	Parts     []manifestgrade.Part `json:"parts"`
+	Chart     string               `json:"chart"` // the folder of the chart that is graded in place of plain manifests
+	Release   string               `json:"release"`
 }
 
 // maxNodes leaves room for a few DaemonSets within manifestgrade.MaxPods.

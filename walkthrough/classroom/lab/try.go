@@ -28,6 +28,8 @@ type answer struct {
 	typed string
 	red   []string
 	by    Typing
+
+	wasNamed bool // on the command line, so its feedback is printed
 }
 
 // Typing types a line at a desk, and returns when all that it caused has settled. The line must succeed.
@@ -36,10 +38,10 @@ type Typing func(ctx context.Context, d *play.Desk, line string) error
 func (l *Lab) answers() []answer {
 	var all []answer
 	for i, typed := range l.Right {
-		all = append(all, answer{fmt.Sprint("right", i+1), typed, nil, typeLine})
+		all = append(all, answer{fmt.Sprint("right", i+1), typed, nil, typeLine, false})
 	}
 	for i, w := range l.Wrong {
-		all = append(all, answer{fmt.Sprint("wrong", i+1), w.Type, w.Red, typeLine})
+		all = append(all, answer{fmt.Sprint("wrong", i+1), w.Type, w.Red, typeLine, false})
 	}
 	return all
 }
@@ -58,6 +60,7 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	if len(answers) == 0 {
 		return fmt.Errorf("%s has no answer %s; the entries of right and wrong in lab.yaml are named right1, wrong1 and so on", l.Name, only)
 	}
+	answers[0].wasNamed = only != ""
 	if l.Manifests {
 		return l.tryManifests(ctx, answers, out)
 	}
@@ -91,7 +94,7 @@ func (l *Lab) TryBy(ctx context.Context, only string, out io.Writer, first Typin
 	if err != nil {
 		return err
 	}
-	verdicts, err := l.gradeAll(ctx, dir, files, time.Minute, func(int, int) {})
+	verdicts, err := l.gradeAll(ctx, dir, files, Grading{Timeout: time.Minute})
 	if err != nil {
 		return err
 	}
@@ -110,18 +113,27 @@ func (l *Lab) reportAnswers(out io.Writer, answers []answer, verdicts []verdict,
 		fmt.Fprintf(out, "FAILED: %q passes before the student does anything\n", name)
 	}
 	for i, a := range answers {
+		h := &class.Handins[i]
+		found := problems(h, a.red)
+		if a.red == nil && verdicts[i].Doubt != "" {
+			found = append(found, verdicts[i].Doubt)
+		}
+		if found == nil && !a.wasNamed {
+			fmt.Fprintf(out, "%s: as expected, %s\n", a.kind, cmp.Or(h.WhyNoScore(), formatPoints(h.Score())+" of "+plural(h.maximum(), "point")))
+			continue
+		}
 		fmt.Fprintf(out, "\n%s\n", a.kind)
 		for _, s := range verdicts[i].Steps {
 			fmt.Fprintf(out, "$ %s\n  status %d: %s\n", plain(s.Command, 0), s.Status, plain(s.Output, 200))
 		}
-		class.Handins[i].One(out)
-		found := problems(&class.Handins[i], a.red)
-		if a.red == nil && verdicts[i].Doubt != "" {
-			found = append(found, verdicts[i].Doubt)
-		}
+		h.One(out)
+		(&Class{Handins: []Handin{*h}}).PrintRemedies(out)
 		for _, problem := range found {
 			fmt.Fprintf(out, "FAILED: %s\n", screen.Escape(problem))
 			bad = true
+		}
+		if i < len(answers)-1 {
+			fmt.Fprintln(out)
 		}
 	}
 	if !l.Manifests { // whose query reads the whole database

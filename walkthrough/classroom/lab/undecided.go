@@ -5,8 +5,12 @@ package lab
 
 import (
 	"fmt"
+	"io"
+	"maps"
 	"slices"
+	"strings"
 
+	"kuberow/internal/base/lazyregexp"
 	"kuberow/walkthrough/classroom/internal/criteria"
 )
 
@@ -93,4 +97,53 @@ func (h *Handin) reviews() (lines []string) {
 // HasUndecided reports whether a score is withheld until the teacher decides.
 func (c *Class) HasUndecided() bool {
 	return slices.ContainsFunc(c.Handins, func(h Handin) bool { return h.withheld() })
+}
+
+// undecidedBy returns, for each cause, a line for each criterion with the students whom it affects.
+func (c *Class) undecidedBy(causeOf func(Result) string) map[string][]string {
+	type key struct{ cause, criterion string }
+	students := map[key][]string{}
+	var order []key
+	for _, h := range c.Handins {
+		for _, r := range h.Results {
+			if k := (key{causeOf(r), r.Criterion}); r.undecided() && h.withheld() && k.cause != "" {
+				if students[k] == nil {
+					order = append(order, k)
+				}
+				students[k] = append(students[k], h.Student)
+			}
+		}
+	}
+	lines := map[string][]string{}
+	for _, k := range order {
+		lines[k.cause] = append(lines[k.cause], fmt.Sprintf("%q: %s", k.criterion, strings.Join(students[k], ", ")))
+	}
+	return lines
+}
+
+// podName matches what differs between students in the same cause.
+var podName = lazyregexp.New(` (in|of) Pod \S+/[^\s;,]+`)
+
+func (c *Class) printUndecided(out io.Writer) {
+	causes := c.undecidedBy(func(r Result) string {
+		if r.Remedy != "" {
+			return ""
+		}
+		return podName().ReplaceAllString(r.Review, "")
+	})
+	for _, cause := range slices.Sorted(maps.Keys(causes)) {
+		section(out, "no score until you decide: "+cause, causes[cause])
+	}
+	c.PrintRemedies(out)
+}
+
+// PrintRemedies prints each entry of images that would decide some criteria.
+func (c *Class) PrintRemedies(out io.Writer) {
+	entries := c.undecidedBy(func(r Result) string { return r.Remedy })
+	for _, entry := range slices.Sorted(maps.Keys(entries)) {
+		section(out, "no score until you decide, or describe an image under images in lab.yaml:", []string{"- " + entry})
+		for _, line := range entries[entry] {
+			printLine(out, "  ", plain(line, 1000))
+		}
+	}
 }

@@ -54,15 +54,16 @@ type planTrial struct {
 	results    []Result
 	doubt      error // the first criteria.Outcome.Doubt
 
+	files    manifests.Files
 	unparsed []manifests.Unparsed
 	failures map[string]failure // by criterion of lab.yaml
 
-	hasPods     bool
-	rests       bool               // after the lab's steps; see isAtRest
-	ahead       string             // the database of the run that looked ahead, if there was one
-	failedAhead []imagemodel.Guess // the reports of FailedAlone in that run
-	crashes     []crash            // that it found
-	lost        []string           // the criteria that fail because of those
+	pods    []*corev1.Pod // after the lab's steps, and after its visible criteria
+	hasPods bool
+	rests   bool     // after the lab's steps; see isAtRest
+	ahead   string   // the database of the run that looked ahead, if there was one
+	crashes []crash  // that it found
+	lost    []string // the criteria that fail because of those
 
 	diagnosed bool
 	causes    []diagnose.Finding
@@ -71,6 +72,7 @@ type planTrial struct {
 // A premise is how a run differs from the one that counts.
 type premise struct {
 	exits      map[imagemodel.GuessKind]int // the exit codes of containers whose outcome is unknown
+	standIns   []place                      // the containers that are assumed to work
 	neverReady []crash
 	schedule   []time.Duration // if set, how long each call of settle takes
 }
@@ -104,6 +106,7 @@ func (l *Lab) openIsolated(ctx context.Context, t *planTrial) (*play.Desk, error
 			c.Guessed = t.guesses.add
 			c.AssumeExit = t.assumeExit
 			c.NeverReady = t.isNeverReady
+			c.AssumeWorks = t.isStandIn
 			c.AssumeDownload = t.plan.IsPublicHost
 		},
 	})
@@ -129,19 +132,26 @@ func (t *planTrial) play(ctx context.Context, l *Lab, finish func(*planTrial, *p
 		return err
 	}
 	t.session = criteria.NewSession(l.Criteria)
+	t.session.Files = t.files
 	t.results = make([]Result, len(l.Criteria))
 	t.failures = map[string]failure{}
 	return l.WithFiles(d, func() error {
 		if err := t.runSteps(ctx, l, d); err != nil {
 			return err
 		}
-		var err error
-		if t.rests, err = isAtRest(ctx, d); err != nil {
+		before, err := readPods(ctx, d)
+		if err != nil {
 			return err
 		}
+		t.rests = isAtRest(d, before)
 		if err := t.judgeCriteria(ctx, l, d, false); err != nil {
 			return err
 		}
+		after, err := readPods(ctx, d)
+		if err != nil {
+			return err
+		}
+		t.pods = slices.Concat(before, after)
 		return finish(t, d)
 	})
 }
@@ -161,7 +171,7 @@ func (t *planTrial) with(p premise) (*planTrial, error) {
 	dir, err := os.MkdirTemp(filepath.Dir(t.dir), "")
 	return &planTrial{
 		plan: t.plan, dir: dir, start: t.start, student: t.student, premise: p, unparsed: t.unparsed,
-		guesses: newGuessLog(),
+		guesses: newGuessLog(), files: t.files,
 	}, err
 }
 

@@ -52,8 +52,10 @@ func (l *guessLog) add(g imagemodel.Guess) {
 	}
 }
 
-// during returns the guesses of a step. The cluster must have stopped.
+// during returns the guesses of a step that has ended.
 func (l *guessLog) during(step int) []imagemodel.Guess {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	if l.full != nil && step != betweenSteps {
 		return l.full.during(step)
 	}

@@ -19,10 +19,14 @@ type Task struct {
 	Submission manifests.Submission
 	Answer     map[string][]byte // for lab test, the files that replace the submission's; it may be empty
 
-	Start string // the database after the lab's setup
-	Dir   string // for temporary files
-	Keep  string // if set, where to save the graded cluster, in place of reporting results
-	Own   bool   // the submission is the user's own folder, whose repository may be read
+	Start string         // the database after the lab's setup
+	Dir   string         // for temporary files
+	Keep  string         // if set, where to save the graded cluster, in place of reporting results
+	Part  string         // the one to keep; empty for the first
+	Helm  manifests.Helm // if the lab has a chart
+	Own   bool           // the submission is the user's own folder, whose repository may be read
+
+	files manifests.Files
 }
 
 // A Report is the outcome of a [Task].
@@ -33,6 +37,7 @@ type Report struct {
 
 	Steps      []StepResult // only for a task with an Answer
 	OtherPorts []string     // the lab's images for which the manifests declare other ports
+	Incomplete bool         // the feedback may lack some problems
 	Doubt      error        // a mistake in the lab, if the submission is a right answer
 }
 
@@ -43,80 +48,107 @@ type Report struct {
 // final, early gets the report that counts if the process exceeds a limit while it completes the feedback.
 // With an error, the report still has what was found in the files.
 func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r Report, err error) {
-	set, err := t.read(ctx, l)
+	parts, err := t.read(ctx, l)
 	if err != nil {
 		return r, err
 	}
-	r.Findings = summarize(set.Findings)
+	r.Findings = findingsOf(parts)
 	if t.Own {
-		r.Notes = commitNotes(set.Uncommitted(t.Submission.Source()))
+		r.Notes = commitNotes(parts, t.Submission.Source())
 	}
-	if set.Empty() && t.Answer == nil {
+	if t.Answer == nil && !slices.ContainsFunc(parts, func(p *gradedPart) bool { return !p.set.Empty() }) {
 		return r, errors.New("no manifests found")
 	}
-	best, trials, err := t.tryPlans(ctx, l, set)
-	if err != nil {
-		return r, err
+	var reviews []*review
+	for _, p := range parts {
+		if len(p.lab.Criteria) == 0 && p.name != "" && t.Keep == "" { // as in a check, if all of them are hidden
+			p.best = new(planTrial)
+			continue
+		}
+		if p.best, p.trials, err = t.tryPlans(ctx, p.lab, p.set); err != nil {
+			return r, err
+		}
+		if t.Keep != "" {
+			return r, p.best.save(ctx, t.Keep)
+		}
+		review, err := p.best.openReview(ctx, p.lab)
+		if err != nil {
+			return r, err
+		}
+		defer review.close()
+		if err := review.markUndecided(ctx, p.set, p.trials); err != nil {
+			return r, err
+		}
+		reviews = append(reviews, review)
+		p.best.reportCrashes()
+		r.OtherPorts = append(r.OtherPorts, p.best.plan.Contradicted(l.descriptionOf)...)
+		if t.Answer != nil {
+			r.Steps = append(r.Steps, p.best.steps...)
+		}
+		r.Doubt = cmp.Or(r.Doubt, p.best.doubt)
 	}
-	if t.Keep != "" {
-		return r, best.save(ctx, t.Keep)
-	}
-	review, err := best.openReview(ctx, l)
-	if err != nil {
-		return r, err
-	}
-	defer review.close()
-	if err := review.markUndecided(ctx, set, trials); err != nil {
-		return r, err
-	}
-	best.reportCrashes()
-	r.Results = best.results
-	r.Findings = summarize(slices.Concat(set.Findings, best.findings))
-	r.OtherPorts = best.plan.Contradicted(l.descriptionOf)
-	if t.Answer != nil {
-		r.Steps = best.steps
-	}
-	r.Doubt = best.doubt
+	r.OtherPorts = slices.Compact(slices.Sorted(slices.Values(r.OtherPorts)))
+	r.Results = resultsOf(l, parts)
+	r.Findings = findingsOf(parts)
 	if err := early(r.incomplete("the search for them exceeded a limit")); err != nil {
 		return r, err
 	}
-	if err := review.explain(ctx); err != nil {
-		r = r.incomplete(excerpt(err.Error()))
+	for _, review := range reviews {
+		if err := review.explain(ctx); err != nil && !r.Incomplete {
+			r = r.incomplete(excerpt(err.Error()))
+		}
 	}
-	r.Findings = summarize(slices.Concat(set.Findings, best.findings))
+	r.Findings = findingsOf(parts)
 	return r, nil
 }
 
 func (r Report) incomplete(reason string) Report {
 	const note = "the points are final, but there may be more problems than are listed: "
 	r.Notes = append(slices.Clip(r.Notes), note+reason)
+	r.Incomplete = true
 	return r
 }
 
 // commitNotes warns a student that the teacher's clone may get another score.
-func commitNotes(uncommitted []string, err error) []string {
-	switch {
-	case err != nil:
-		return []string{"could not check that these files are committed: " + excerpt(err.Error())}
-	case uncommitted == nil:
+func commitNotes(parts []*gradedPart, dir string) []string {
+	var all []string
+	for _, p := range parts {
+		uncommitted, err := p.set.Uncommitted(dir)
+		if err != nil {
+			return []string{"could not check that these files are committed: " + excerpt(err.Error())}
+		}
+		all = append(all, uncommitted...)
+	}
+	if all == nil {
 		return nil
 	}
 	return []string{"your last commit may get another score, because these files differ from it: " +
-		strings.Join(uncommitted, ", ")}
+		strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), ", ")}
 }
 
-func (t *Task) read(ctx context.Context, l *Lab) (*manifests.Set, error) {
+// read finds the objects of each part.
+func (t *Task) read(ctx context.Context, l *Lab) (parts []*gradedPart, err error) {
 	if err := os.MkdirAll(t.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf(submission.CheckerFailed+"%w", err)
 	}
-	if t.Answer != nil {
-		return manifests.Parse(manifests.Files{Content: t.Answer}, l.Parsing)
+	t.files = manifests.Files{Content: t.Answer}
+	if t.Answer == nil {
+		if t.files, err = t.Submission.Read(ctx, t.Dir); err != nil {
+			return nil, err
+		}
 	}
-	files, err := t.Submission.Read(ctx, t.Dir)
-	if err != nil {
+	if parts, err = t.split(l); err != nil {
 		return nil, err
 	}
-	return manifests.Parse(files, l.Parsing)
+	for _, p := range parts {
+		if p.set, err = manifests.Parse(t.files, p.lab.Parsing); err != nil {
+			return nil, err
+		}
+		if err := p.set.Render(ctx, t.Helm, l.Release, t.Dir); err != nil {
+			return nil, err
+		}
+	}
+	return parts, nil
 }
 
 // tryPlans tries the combinations of conflicting definitions. The best has the most points. Hidden criteria decide only
@@ -150,11 +182,12 @@ func (t *Task) tryPlans(
 		return cmp.Compare(a.visibleScore(l), b.visibleScore(l))
 	})
 	for _, other := range trials {
-		best.mark("the result differs with the definition of "+best.plan.Difference(other.plan)+
-			"; decide which definition counts", other.disagrees)
+		best.mark(doubt{reason: "the result differs with the definition of " + best.plan.Difference(other.plan) +
+			"; decide which definition counts"}, other.disagrees)
 	}
 	if !complete {
-		best.mark("there are too many conflicting definitions to try every combination; decide which count", isFailed)
+		const reason = "there are too many conflicting definitions to try every combination; decide which count"
+		best.mark(doubt{reason: reason}, isFailed)
 	}
 	return best, trials, nil
 }
@@ -164,7 +197,7 @@ func (t *Task) try(ctx context.Context, l *Lab, set *manifests.Set, plan manifes
 	dir, err := os.MkdirTemp(t.Dir, "")
 	next := &planTrial{
 		plan: plan, dir: dir, start: t.Start, student: t.Submission.Student, unparsed: set.Unparsed,
-		guesses: newGuessLog(),
+		guesses: newGuessLog(), files: t.files,
 	}
 	if err == nil {
 		err = next.playAll(ctx, l)
@@ -208,10 +241,11 @@ func (t *planTrial) disagrees(r Result) bool {
 }
 
 // mark keeps a criterion's first reason, which is the most specific.
-func (t *planTrial) mark(reason string, applies func(Result) bool) {
+func (t *planTrial) mark(d doubt, applies func(Result) bool) {
 	for i, r := range t.results {
 		if r.Review == "" && applies(r) {
-			t.results[i].Review = excerpt(reason)
+			t.results[i].Review = excerpt(d.reason)
+			t.results[i].Remedy = d.remedy
 		}
 	}
 }

@@ -16,8 +16,8 @@ import (
 
 func TestGradingKeepsTheFirstReasonForAReview(t *testing.T) {
 	best := &planTrial{results: []Result{{Criterion: "responds"}}}
-	best.mark("a guessed port decided it", isFailed)
-	best.mark("a program did not run", isFailed)
+	best.mark(doubt{reason: "a guessed port decided it"}, isFailed)
+	best.mark(doubt{reason: "a program did not run"}, isFailed)
 	if reason := best.results[0].Review; reason != "a guessed port decided it" {
 		t.Errorf("got the reason %q", reason)
 	}
@@ -62,7 +62,7 @@ func TestGradingFindsTheReadersOfAStep(t *testing.T) {
 			steps:   []StepResult{{Name: "first"}, {Name: "second"}, {Name: "third"}},
 			results: []Result{{Criterion: "a"}, {Criterion: "b"}, {Criterion: "c"}},
 		}}
-		r.markReaders("a guess", isFailed, 0)
+		r.markReaders(doubt{reason: "a guess"}, isFailed, 0)
 		got := ""
 		for _, result := range r.results {
 			if result.Review != "" {
@@ -93,11 +93,11 @@ func TestRejectedDraftsCostNoCluster(t *testing.T) {
 		},
 	}
 	job := Task{Dir: t.TempDir(), Answer: map[string][]byte{"a.yaml": []byte(valid), "b.yaml": []byte(drafts)}}
-	set, err := job.read(t.Context(), l)
+	parts, err := job.read(t.Context(), l)
 	if err != nil {
 		t.Fatal(err)
 	}
-	best, trials, err := job.tryPlans(t.Context(), l, set)
+	best, trials, err := job.tryPlans(t.Context(), l, parts[0].set)
 	if err != nil {
 		t.Fatal(err)
 	}

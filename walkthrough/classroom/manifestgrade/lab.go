@@ -24,6 +24,8 @@ type Lab struct {
 	Names    play.Names // each is a query
 	Steps    []Step
 	Criteria []criteria.Criterion
+	Parts    []Part
+	Release  string // of the charts
 	Query    string // grade.sql, if any; the marks follow from the steps that it mentions
 
 	// RunQuery returns the rows of Query. It is nil if the lab has no query.
@@ -32,8 +34,12 @@ type Lab struct {
 	WithFiles func(d *play.Desk, do func() error) error
 }
 
+// descriptionOf returns nil unless the lab states an image's ports for all containers.
 func (l *Lab) descriptionOf(image string) *imagemodel.Description {
-	return simulator.DescriptionOf(image, l.Images)
+	if d := simulator.DescriptionOf(image, l.Images); d != nil && !d.DeclaredPorts {
+		return d
+	}
+	return nil
 }
 
 func (l *Lab) hidesCommands() bool {
@@ -69,6 +75,7 @@ type Result struct {
 	Details   string // Seen as several lines, with their places in the manifests
 	Hint      string
 	Review    string // if the result is undecided, what the teacher must decide
+	Remedy    string // an entry of images that would decide it, if there is one
 }
 
 // scoreOf rounds the sum, so that the error of binary fractions cannot decide between two trials.

@@ -17,7 +17,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"kuberow/internal/model/imagemodel"
 	"kuberow/server"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/classroom/play"
@@ -104,7 +103,6 @@ func (t *planTrial) lookAhead(ctx context.Context, l *Lab) error {
 	})
 	if err == nil {
 		t.ahead = databaseIn(ahead.dir)
-		t.failedAhead = ahead.guesses.where(imagemodel.FailedAlone)
 	}
 	return err
 }

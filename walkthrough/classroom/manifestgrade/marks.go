@@ -1,22 +1,28 @@
 package manifestgrade
 
-// A mark makes a criterion undecided, and so withholds the student's grade. It needs something that the simulator could
-// not run and the lab does not describe, and a result that rests on it. What the lab's cluster lacks is no such thing.
+// A mark makes a criterion undecided, and so withholds the student's grade. A criterion gets one if its own commands
+// reached something that did not run (here), or if its result changes with an assumption about that (suppose.go).
 
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"kuberow/internal/model/imagemodel"
+	"kuberow/simulator"
 	"kuberow/walkthrough/classroom/internal/criteria"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/classroom/submission"
-	"kuberow/walkthrough/inspect/diagnose"
 )
+
+// A doubt is the reason for a mark.
+type doubt struct{ reason, remedy string }
 
 // A review reads one trial, whose cluster has stopped.
 type review struct {
@@ -69,6 +75,11 @@ func (t *planTrial) failsForCertain(outcomes []criteria.Outcome) (isCertain bool
 
 // markUndecided marks the results of the best of some trials. The most specific reasons come first.
 func (r *review) markUndecided(ctx context.Context, set *manifests.Set, trials []*planTrial) error {
+	notRun, err := manifests.NotSimulated(ctx, r.db)
+	if err != nil {
+		return fmt.Errorf(reviewFailed, err)
+	}
+	r.findings = append(r.findings, notRun...)
 	if err := r.markGuesses(ctx); err != nil {
 		return err
 	}
@@ -76,68 +87,53 @@ func (r *review) markUndecided(ctx context.Context, set *manifests.Set, trials [
 		if trial == r.planTrial || !slices.ContainsFunc(r.results, isPlainFailure) {
 			continue
 		}
-		other, err := trial.openReview(ctx, r.lab)
-		if err != nil {
+		if err := (&review{planTrial: trial, lab: r.lab}).markGuesses(ctx); err != nil {
 			return err
 		}
-		err = other.markGuesses(ctx)
-		other.close()
-		if err != nil {
-			return err
-		}
-		for _, marked := range other.results {
-			r.mark(marked.Review, func(own Result) bool { return isFailed(own) && own.Criterion == marked.Criterion })
+		for _, marked := range trial.results {
+			isSame := func(own Result) bool { return isFailed(own) && own.Criterion == marked.Criterion }
+			r.mark(doubt{marked.Review, marked.Remedy}, isSame)
 		}
 	}
 	if reason := set.Unfinished(); reason != "" {
-		r.mark(reason+"; decide what it would have applied", isFailed)
+		r.mark(doubt{reason: reason + "; decide what it would have applied"}, isFailed)
 	}
 	return nil
 }
 
+// markGuesses needs no database.
 func (r *review) markGuesses(ctx context.Context) error {
-	if err := r.markStepsAndPods(ctx); err != nil {
-		return fmt.Errorf(reviewFailed, err)
-	}
-	return r.markSuppositions(ctx, r.lab)
-}
-
-func (r *review) markStepsAndPods(ctx context.Context) error {
-	notRun, err := manifests.NotSimulated(ctx, r.db)
-	if err != nil {
+	r.markSteps()
+	if err := r.markSuppositions(ctx, r.lab); err != nil {
 		return err
 	}
-	r.findings = append(r.findings, notRun...)
-	for i := range r.steps {
-		if r.entersPod(i) { // otherwise, its guesses come from the pods that it started
-			r.markGuessedStep(i)
+	return r.markStuckContainers(ctx)
+}
+
+func (r *review) markSteps() {
+	for step := range r.steps {
+		if !r.entersPod(step) { // its guesses come from the pods that it started
+			continue
+		}
+		guesses := r.guesses.during(step)
+		slices.SortStableFunc(guesses, func(a, b imagemodel.Guess) int { return int(a.Kind - b.Kind) })
+		for _, g := range guesses {
+			if d := guessedResult(g); d.reason != "" {
+				r.markReaders(d, always, step)
+			}
+			if g.Kind == imagemodel.ReadLog {
+				r.markLogReaders(g, step)
+			}
+			if g.Kind == imagemodel.ReadLog || g.Kind == imagemodel.Entered || g.Kind == imagemodel.Connected {
+				r.markMissingFiles(g, step)
+			}
 		}
 	}
-	if !slices.ContainsFunc(r.results, r.mayRestOnPrograms) {
-		return ctx.Err()
-	}
-	var stuck []imagemodel.Guess
-	if err := r.db.SelectContext(ctx, &stuck, stuckSQL); err != nil {
-		return err
-	}
-	for _, c := range r.crashes {
-		stuck = append(stuck, imagemodel.Guess{
-			Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name, What: c.run.ContainerID,
-		})
-	}
-	broken := r.brokenAmong(stuck)
-	r.markStuckContainers(stuck, broken)
-	return r.markMissingFiles(ctx, broken)
-}
-
-// mayRestOnPrograms reports whether a result is a failure without a mark, which another program could avoid.
-func (r *review) mayRestOnPrograms(result Result) bool {
-	return isPlainFailure(result) && !r.failures[result.Criterion].isCertain
 }
 
 // markReaders marks the criteria that read a step, unless they fail for another reason.
-func (r *review) markReaders(reason string, applies func(Result) bool, step int) {
-	r.mark(reason, func(result Result) bool {
+func (r *review) markReaders(d doubt, applies func(Result) bool, step int) {
+	r.mark(d, func(result Result) bool {
 		f, isKnown := r.failures[result.Criterion]
 		hasOtherCause := isKnown && (f.isCertain || step >= f.steps) || slices.Contains(r.lost, result.Criterion)
 		failsAnyway := isFailed(result) && hasOtherCause
@@ -145,38 +141,44 @@ func (r *review) markReaders(reason string, applies func(Result) bool, step int)
 	})
 }
 
-// markGuessedStep marks the results that depend on what the simulator guessed during a step.
-func (r *review) markGuessedStep(step int) {
-	guesses := r.guesses.during(step)
-	slices.SortStableFunc(guesses, func(a, b imagemodel.Guess) int { return int(a.Kind - b.Kind) })
-	for _, g := range guesses {
-		if reason := guessedResult(g); reason != "" {
-			r.markReaders(reason, always, step)
-		}
-		if g.Kind == imagemodel.ReadLog {
-			r.markLogReaders(g, step)
-		}
-	}
-}
-
-// guessedResult returns why a guess makes a step's result unknown, or "".
-func guessedResult(g imagemodel.Guess) string {
+// guessedResult returns why a guess makes a step's result unknown, or the zero value.
+func guessedResult(g imagemodel.Guess) doubt {
+	server := containerOf(g)
+	var reason string
 	switch {
 	case g.Probe:
-		return ""
-	case g.What != "" && (g.Kind == imagemodel.GuessedResponse || g.Kind == imagemodel.GuessedClosedPort):
-		return fmt.Sprintf("%s is not simulated; decide how %s responds", g.What, containerOf(g))
-	case g.Kind == imagemodel.GuessedResponse:
-		return fmt.Sprintf("the response for %s came from a placeholder for %s; decide what the real server sends",
-			g.Path, containerOf(g))
-	case g.Kind == imagemodel.GuessedClosedPort:
-		return fmt.Sprintf("decide whether %s listens on port %d, which it does not declare", containerOf(g), g.Port)
-	case g.Kind == imagemodel.GuessedOpenPort && g.AnyPort:
-		return fmt.Sprintf("decide whether %s listens on port %d; it declares none", containerOf(g), g.Port)
+		return doubt{}
 	case g.Kind == imagemodel.GuessedCommand:
-		return fmt.Sprintf("%s is not simulated in %s; decide what it does", g.What, containerOf(g))
+		return doubt{reason: fmt.Sprintf("%s is not simulated in %s; decide what it does", g.What, server)}
+	case g.What != "" && (g.Kind == imagemodel.GuessedResponse || g.Kind == imagemodel.GuessedClosedPort):
+		reason = fmt.Sprintf("%s is not simulated; decide how %s responds", g.What, server)
+	case g.Kind == imagemodel.GuessedResponse:
+		reason = fmt.Sprintf("the response for %s came from a placeholder for %s; decide what the real server sends",
+			g.Path, server)
+	case g.Kind == imagemodel.GuessedClosedPort:
+		reason = fmt.Sprintf("decide whether %s listens on port %d, which it does not declare", server, g.Port)
+	case g.Kind == imagemodel.GuessedOpenPort && g.AnyPort:
+		reason = fmt.Sprintf("decide whether %s listens on port %d; it declares none", server, g.Port)
+	default:
+		return doubt{}
 	}
-	return ""
+	return doubt{reason, serverEntry(g.Image)}
+}
+
+// serverEntry returns an entry of images, with capitals for what only the teacher knows.
+func serverEntry(image string) string {
+	return entryFor(image, `ports: [PORT], declaredPorts: true, paths: {"/*": {body: TEXT}}`)
+}
+
+func taskEntry(image string) string { return entryFor(image, "taskExitCode: 0") }
+
+// entryFor leaves out the account and the tag, in which students differ.
+func entryFor(image, fields string) string {
+	name, _ := imagemodel.Split(image)
+	if strings.Contains(name, "/") {
+		name = "*/" + path.Base(name)
+	}
+	return fmt.Sprintf("{name: %q, %s}", name, fields)
 }
 
 func containerOf(g imagemodel.Guess) string {
@@ -208,79 +210,42 @@ func (r *review) didNotRun(container imagemodel.Guess) bool {
 func (r *review) markLogReaders(log imagemodel.Guess, step int) {
 	const decide = "; decide what its log would say"
 	if g, met := r.guessOf(log, imagemodel.GuessedPeer); met {
-		r.markReaders(fmt.Sprintf("%s needs %s, which is not simulated", containerOf(g), g.What)+decide, always, step)
+		reason := fmt.Sprintf("%s needs %s, which is not simulated", containerOf(g), g.What)
+		r.markReaders(doubt{reason: reason + decide}, always, step)
 	}
 	if r.didNotRun(log) {
-		r.markReaders("the program of "+containerOf(log)+" did not run"+decide, isFailed, step)
+		r.markReaders(doubt{reason: "the program of " + containerOf(log) + " did not run" + decide}, isFailed, step)
 	}
 }
 
-// stuckSQL finds the containers that have started, and are neither ready nor done. what is the ID of the last run.
-const stuckSQL = `
-	SELECT pod.namespace, pod.name AS pod, s.value ->> 'name' AS container,
-		coalesce(s.value ->> 'containerID', '') AS what
-	FROM all_objects AS pod, json_each(pod.json, '$.status') AS list,
-		json_each(iif(list.key LIKE '%containerStatuses', list.value, '[]')) AS s
-	WHERE pod.resource = 'pods' AND NOT s.value ->> 'ready' AND s.value ->> '$.state.terminated.exitCode' IS NOT 0
-		AND (s.value -> '$.state.waiting' IS NULL OR s.value -> '$.lastState.terminated' IS NOT NULL)
-	ORDER BY 1, 2, 3`
-
-// markStuckContainers marks the failures if a container that the simulator ran does not work, and got less than its
-// real counterpart would have. A described server gets no excuse, because the lab states how it responds.
-func (r *review) markStuckContainers(stuck, broken []imagemodel.Guess) {
-	for _, c := range stuck {
-		if slices.Contains(broken, c) || r.didNotRun(c) {
-			continue
+// markMissingFiles marks the readers of a step that reached a pod in which something did not run, and so wrote no
+// files. If the lab describes that image, a result that passes without them counts.
+func (r *review) markMissingFiles(reached imagemodel.Guess, step int) {
+	for _, g := range r.missingFilesIn(reached) {
+		d := doubt{reason: missingFiles(g) + "; decide what they hold"}
+		r.markReaders(d, isFailed, step)
+		_, isTask := r.lab.Images.TaskExitCode(g.Image)
+		if _, waited := r.guessOf(g, imagemodel.GuessedResult); waited {
+			d.remedy = taskEntry(g.Image)
+		} else {
+			d.remedy = entryFor(g.Image, "ports: []")
 		}
-		question := fmt.Sprintf("; decide whether container %s of Pod %s/%s works", c.Container, c.Namespace, c.Pod)
-		if g, met := r.guessOf(c, imagemodel.GuessedPeer); met {
-			r.mark(g.What+" is not simulated"+question, r.mayRestOnPrograms)
-		}
-		for _, g := range r.guesses.where(imagemodel.GuessedFiles) {
-			if g.Namespace == c.Namespace && (g.Pod == c.Pod || g.Shared) {
-				r.mark(missingFiles(g)+question, r.mayRestOnPrograms)
-			}
+		if !isTask && simulator.DescriptionOf(g.Image, r.lab.Images) == nil {
+			r.markReaders(d, always, step)
 		}
 	}
 }
 
-// brokenAmong returns the stuck containers whose last run failed without input from others. One whose own download or
-// hook was guessed may lack files outside its volumes.
-func (r *review) brokenAmong(stuck []imagemodel.Guess) (broken []imagemodel.Guess) {
-	failures := append(r.guesses.where(imagemodel.FailedAlone), r.failedAhead...)
-	for _, c := range stuck {
-		isLastRun := func(g imagemodel.Guess) bool { return isSameContainer(g, c) && g.What == c.What }
-		_, lacksFiles := r.guessOf(c, imagemodel.GuessedFiles)
-		if !lacksFiles && slices.ContainsFunc(failures, isLastRun) {
-			broken = append(broken, c)
-		}
-	}
-	return broken
+// missingFilesIn returns what did not run in a pod, or in another that could have written to its volumes.
+func (r *review) missingFilesIn(pod imagemodel.Guess) []imagemodel.Guess {
+	i := slices.IndexFunc(r.pods, func(p *corev1.Pod) bool { return p.Namespace == pod.Namespace && p.Name == pod.Pod })
+	isShared := func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.HostPath != nil || v.NFS != nil }
+	mayShare := i < 0 || slices.ContainsFunc(r.pods[i].Spec.Volumes, isShared)
+	return slices.DeleteFunc(r.guesses.withHidden().where(imagemodel.GuessedFiles), func(g imagemodel.Guess) bool {
+		return !isSamePod(g, pod) && (!g.Shared || !mayShare || g.Namespace != pod.Namespace)
+	})
 }
 
 func missingFiles(g imagemodel.Guess) string {
 	return fmt.Sprintf("%s is not simulated, so the files of %s may be missing", g.What, containerOf(g))
-}
-
-// markMissingFiles marks the failures of the steps that entered a pod, if a program did not write its files.
-// A step that failed is left out if the cluster has a known fault, such as a broken container in that program's pod.
-func (r *review) markMissingFiles(ctx context.Context, broken []imagemodel.Guess) error {
-	guesses := r.guesses.where(imagemodel.GuessedFiles)
-	if guesses == nil {
-		return nil
-	}
-	if err := r.diagnose(ctx); err != nil {
-		return err
-	}
-	isKnown := func(f diagnose.Finding) bool { return f.Certain && !isOfProgram(f) }
-	isInBrokenPod := func(g imagemodel.Guess) bool {
-		return slices.ContainsFunc(broken, func(b imagemodel.Guess) bool { return isSamePod(b, g) })
-	}
-	hasFault := slices.ContainsFunc(r.causes, isKnown) || slices.ContainsFunc(guesses, isInBrokenPod)
-	for i, s := range r.steps {
-		if r.entersPod(i) && (s.Status == 0 || !hasFault) {
-			r.markReaders(missingFiles(guesses[0])+"; decide what they hold", isFailed, i)
-		}
-	}
-	return nil
 }

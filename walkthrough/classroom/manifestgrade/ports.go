@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"kuberow/internal/model/imagemodel"
+	"kuberow/simulator"
 	"kuberow/tables"
 	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/inspect/diagnose"
@@ -79,7 +80,7 @@ func (r *review) withDescribedPorts(ctx context.Context, causes []diagnose.Findi
 	}
 	for c := range unexplained { // summarize sorts the findings
 		message := fmt.Sprintf("A connection to port %d was refused, because this image %s.",
-			c.Port, r.lab.descriptionOf(c.Image).Listens())
+			c.Port, simulator.DescriptionOf(c.Image, r.lab.Images).Listens())
 		r.findings = append(r.findings, manifests.NewFinding(manifests.Failing, c.Image, message))
 	}
 	return kept, nil

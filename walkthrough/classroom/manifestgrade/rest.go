@@ -1,7 +1,6 @@
 package manifestgrade
 
 import (
-	"context"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,12 +11,8 @@ import (
 
 // isAtRest reports whether looking ahead would find nothing, because no container has failed, and nothing is scheduled
 // that could start or stop one. That holds for most right answers, and saves a second cluster.
-func isAtRest(ctx context.Context, d *play.Desk) (bool, error) {
-	if !server.RestsFor(d.Cluster(), minUptime) {
-		return false, nil
-	}
-	pods, err := readPods(ctx, d)
-	return err == nil && !slices.ContainsFunc(pods, isUnsteady), err
+func isAtRest(d *play.Desk, pods []*corev1.Pod) bool {
+	return server.RestsFor(d.Cluster(), minUptime) && !slices.ContainsFunc(pods, isUnsteady)
 }
 
 // isUnsteady also holds for a pod without a node, which the scheduler retries without a timer of its own.

@@ -52,7 +52,11 @@ func (t *planTrial) observe(
 		for i, word := range words { // word by word, so that an object's name cannot add arguments
 			words[i] = t.session.Replace(word)
 		}
-		if err := t.runStep(ctx, l, d, Step{Run: shellword.Join(words)}, c.Name); err != nil {
+		err := t.runStep(ctx, l, d, Step{Run: shellword.Join(words)}, c.Name)
+		if err == nil {
+			err = t.traceLastStep(ctx, d)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("criterion %q: %w", c.Name, err)
 		}
 	}
@@ -87,13 +91,15 @@ func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult)
 	for i, s := range commands {
 		output = defaultedContainer().ReplaceAllString(s.Output, "")
 		isLast := i == len(commands)-1
-		mustFail := isLast && c.Fails
+		mustFail := isLast && (c.Fails || c.Blocked)
 		var problem string
 		switch {
 		case s.Status != 0 && !mustFail:
 			problem = fmt.Sprintf("failed with status %d", s.Status)
 		case s.Status == 0 && mustFail:
 			problem = "succeeded, but should fail"
+		case isLast && c.Blocked && !s.isBlocked():
+			problem = "failed, but not because a NetworkPolicy drops the connection"
 		case isLast:
 			problem = t.session.Output(c).Problem(output)
 		}
@@ -101,7 +107,7 @@ func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult)
 			continue
 		}
 		heading := []criteria.Line{{Text: "`" + excerpt(s.quoted) + "` " + problem + ":"}}
-		lines := slices.Concat(heading, outputLines(output), t.bindingLines(s), t.unparsedLines(s))
+		lines := slices.Concat(heading, outputLines(output), s.traceLines(), t.bindingLines(s), t.unparsedLines(s))
 		return criteria.Observation{Failed: true, Lines: lines}, i + 1
 	}
 	return criteria.Observation{Lines: []criteria.Line{{Text: excerpt(strings.Join(strings.Fields(output), " "))}}}, 0

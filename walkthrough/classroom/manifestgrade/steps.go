@@ -13,6 +13,7 @@ import (
 	"kuberow/internal/base/shellword"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/classroom/submission"
+	"kuberow/walkthrough/inspect/trace"
 	"kuberow/walkthrough/internal/cmdline"
 )
 
@@ -29,9 +30,10 @@ type StepResult struct {
 	Output        string
 	RawOutput     string `db:"raw_output" json:"-"`
 
-	run       string // the command as lab.yaml has it
-	quoted    string // Command, as one would type it
-	criterion string // the name of the one whose command it is
+	run       string       // the command as lab.yaml has it
+	quoted    string       // Command, as one would type it
+	criterion string       // the name of the one whose command it is
+	trace     trace.Result // of its last connection, if that and the command failed
 }
 
 // StepsTable creates lab_steps. It runs after the cluster has stopped, so nothing in a submission can write to it.

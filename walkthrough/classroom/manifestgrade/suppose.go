@@ -3,10 +3,13 @@ package manifestgrade
 // If the exit of a container is unknown, the grader tries another one. The results that change rest on that exit.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"kuberow/internal/model/imagemodel"
 )
@@ -18,12 +21,14 @@ type supposition struct {
 	exitCode int
 	doubts   func(Result) bool
 	question string
+	remedy   func(image string) string
 }
 
 var suppositions = []supposition{
-	{imagemodel.GuessedResult, 1, always, "succeeds"},
-	{imagemodel.GuessedSetting, 1, always, "starts"},
-	{imagemodel.GuessedEnd, 0, isFailed, "completes"}, // a placeholder's readiness is part of the lab's contract
+	{imagemodel.GuessedResult, 1, always, "succeeds", taskEntry},
+	{imagemodel.GuessedSetting, 1, always, "starts", serverEntry},
+	// A placeholder's readiness is part of the lab's contract.
+	{imagemodel.GuessedEnd, 0, isFailed, "completes", func(image string) string { return entryFor(image, "exitCode: 0") }},
 }
 
 func always(Result) bool { return true }
@@ -47,7 +52,7 @@ func (t *planTrial) markSuppositions(ctx context.Context, l *Lab) error {
 		if err != nil {
 			return err
 		}
-		t.mark(s.reason(guesses), func(r Result) bool { return isOpen(r) && other.disagrees(r) })
+		t.mark(doubt{s.reason(guesses), s.remedy(guesses[0].Image)}, func(r Result) bool { return isOpen(r) && other.disagrees(r) })
 	}
 	return nil
 }
@@ -63,4 +68,64 @@ func (s supposition) reason(guesses []imagemodel.Guess) string {
 		}
 	}
 	return strings.Join(questions, "; ")
+}
+
+// A place is a container in any pod of a workload.
+type place struct{ workload, container string }
+
+// isStandIn is the cluster's AssumeWorks.
+func (p premise) isStandIn(pod *corev1.Pod, container string) bool {
+	return slices.Contains(p.standIns, place{workloadOf(pod), container})
+}
+
+// markStuckContainers is for containers that ran and do not work, but lacked files or responses that were not
+// simulated. It grades again with stand-ins for them, and marks the failures that then pass or reach one.
+func (r *review) markStuckContainers(ctx context.Context) error {
+	mayChange := func(result Result) bool { return isPlainFailure(result) && !r.failures[result.Criterion].isCertain }
+	stuck, reason := r.stuckContainers()
+	if stuck == nil || !slices.ContainsFunc(r.results, mayChange) {
+		return nil
+	}
+	isStuck := func(c crash) bool { return slices.Contains(stuck, place{c.workload, c.status.Name}) }
+	other, err := r.regrade(ctx, r.lab, premise{standIns: stuck, neverReady: slices.DeleteFunc(slices.Clone(r.crashes), isStuck)})
+	if err != nil {
+		return err
+	}
+	(&review{planTrial: other, lab: r.lab}).markSteps()
+	r.mark(doubt{reason: reason}, func(result Result) bool {
+		failsToo := func(o Result) bool { return o.Criterion == result.Criterion && isPlainFailure(o) }
+		return mayChange(result) && !slices.ContainsFunc(other.results, failsToo)
+	})
+	return nil
+}
+
+// stuckContainers also returns what the first one lacked.
+func (r *review) stuckContainers() (stuck []place, reason string) {
+	consider := func(pod *corev1.Pod, name string) {
+		c := imagemodel.Guess{Namespace: pod.Namespace, Pod: pod.Name, Container: name}
+		var lack string
+		if g, met := r.guessOf(c, imagemodel.GuessedPeer); met {
+			lack = g.What + " is not simulated"
+		} else if missing := r.missingFilesIn(c); len(missing) > 0 {
+			lack = missingFiles(missing[0])
+		}
+		if lack != "" && !r.didNotRun(c) {
+			stuck = append(stuck, place{workloadOf(pod), name})
+			const format = "%s; decide whether container %s of Pod %s/%s works"
+			reason = cmp.Or(reason, fmt.Sprintf(format, lack, name, pod.Namespace, pod.Name))
+		}
+	}
+	for _, pod := range r.pods {
+		for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			hasStarted := s.State.Waiting == nil || s.LastTerminationState.Terminated != nil
+			isDone := s.State.Terminated != nil && s.State.Terminated.ExitCode == 0
+			if hasStarted && !s.Ready && !isDone {
+				consider(pod, s.Name)
+			}
+		}
+	}
+	for _, c := range r.crashes {
+		consider(c.pod, c.status.Name)
+	}
+	return stuck, reason
 }

@@ -70,6 +70,10 @@ func checkScalar(n *node, s shape, at fielddiff.Path) error {
 	if s.goType != nil && (s.is == stringType || s.is == base64Type) {
 		n.value = n.text
 	}
+	if (s.is == integerType || s.is == intOrStringType) && portSyntax().MatchString(n.text) {
+		n.isPort = true
+		return nil
+	}
 	if !fits(n.value, s.is) {
 		return n.errorf("%s must be %s, not %s%s", at, s.is, show(n.value, shape{}), predicate.WhyNoAmount(n.value))
 	}

@@ -32,6 +32,11 @@ type cluster struct {
 // String names the object as the graders' views do.
 func (o *Object) String() string { return o.Kind + " " + path.Join(o.Namespace, o.Name) }
 
+// isSame accepts nil, and objects that were read at different revisions.
+func (o *Object) isSame(other *Object) bool {
+	return o != nil && other != nil && o.Group == other.Group && o.String() == other.String()
+}
+
 func (o *Object) fields() (map[string]any, error) {
 	if o.decoded != nil {
 		return o.decoded, nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -34,8 +35,22 @@ func (c *comparison) add(other comparison) {
 	c.matches += other.matches
 }
 
-func (c comparison) isAsCloseAs(other comparison) bool {
-	return c.distance == other.distance && len(c.differences) == len(other.differences)
+// byFit sorts first the objects that match, and then those that fit most of a criterion.
+func byFit(a, b comparison) int {
+	if a.ok() || b.ok() {
+		return cmp.Or(a.distance-b.distance, len(a.differences)-len(b.differences))
+	}
+	return cmp.Or(a.distance-b.distance, b.matches-a.matches)
+}
+
+// stated counts the differences outside the status. An object without any is the right one, but does not work.
+func (c comparison) stated() (count int) {
+	for _, d := range c.differences {
+		if len(d.Path) == 0 || d.Path[0].Name != "status" {
+			count++
+		}
+	}
+	return count
 }
 
 // byCloseness sorts the closest first.
@@ -107,6 +122,10 @@ func differs(d Difference) comparison { return comparison{differences: []Differe
 func (c comparer) compareFields(want *node, s shape, fields map[string]any, at fielddiff.Path) (all comparison) {
 	for _, key := range want.keys() {
 		field, _ := s.field(key)
+		if key == anyKey && s.is == mapType {
+			all.add(c.compareSomeValue(want.fields[key], field, fields, at))
+			continue
+		}
 		got := fields[key]
 		if got == nil && fields != nil {
 			got = field.zero()
@@ -114,6 +133,20 @@ func (c comparer) compareFields(want *node, s shape, fields map[string]any, at f
 		all.add(c.compare(want.fields[key], field, got, fieldPath(at, key)))
 	}
 	return all
+}
+
+// anyKey stands for some key of a map. No built-in map allows it as a name.
+const anyKey = "*"
+
+func (c comparer) compareSomeValue(want *node, s shape, entries map[string]any, at fielddiff.Path) comparison {
+	for key, value := range entries {
+		if c.compare(want, s, value, fieldPath(at, key)).ok() {
+			return comparison{matches: 1}
+		}
+	}
+	keys := show(toList(slices.Sorted(maps.Keys(entries))), shape{})
+	text := fmt.Sprintf("%s has the keys %s, none with the expected value: %s", at, keys, describe(want, s))
+	return differs(Difference{at, entries, len(entries) > 0, text})
 }
 
 func isOrdered(at fielddiff.Path) bool {

@@ -5,12 +5,13 @@ import (
 	"slices"
 )
 
-// A Condition is the value of expect, or a part of it. It has all, anyOf or forms.
+// A Condition is the value of expect, or a part of it. It has all, anyOf, file or forms.
 type Condition struct {
 	source *node // for packing
 
 	all   []*Condition
 	anyOf []*Condition
+	file  *fileCondition
 
 	forms      []*Expectation // an object matches if it matches any of them
 	quantifier string         // every, none or count; "" if one matching object is enough
@@ -23,6 +24,8 @@ func parseCondition(n *node, o Options) (c *Condition, err error) {
 	switch {
 	case n.fields["kind"] != nil:
 		c.forms, err = parseKinds(n, o)
+	case n.fields["file"] != nil:
+		c.file, err = parseFile(n, o)
 	case len(n.items) > 0:
 		c.all, err = parseConditions(n.items, o)
 	case n.fields["anyOf"] != nil && len(n.fields) == 1:
@@ -30,7 +33,7 @@ func parseCondition(n *node, o Options) (c *Condition, err error) {
 	case hasOnlyQuantifiers(n):
 		err = c.parseQuantifier(n, o)
 	default:
-		err = n.errorf("expect must be part of an object with its kind, a list of these, " +
+		err = n.errorf("expect must be part of an object with its kind, a file, a list of these, " +
 			"or one of anyOf, every, none and count")
 	}
 	return c, err

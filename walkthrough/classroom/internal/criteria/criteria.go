@@ -11,22 +11,27 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 )
 
 // A Criterion is one entry of criteria. Its JSON form can be parsed again.
 type Criterion struct {
-	Name   string     `json:"name"`
-	Points float64    `json:"points"`
-	Hint   string     `json:"hint,omitempty"`
-	Hidden bool       `json:"hidden,omitempty"`
-	Expect *Condition `json:"expect,omitempty"`
-	As     string     `json:"as,omitempty"`
-	Run    []string   `json:"run,omitempty"`
-	Output Output     `json:"output,omitzero"`
-	Fails  bool       `json:"fails,omitempty"`
-	Manual bool       `json:"manual,omitempty"` // only a person can judge it
+	Name    string     `json:"name"`
+	Points  float64    `json:"points"`
+	Hint    string     `json:"hint,omitempty"`
+	Hidden  bool       `json:"hidden,omitempty"`
+	Expect  *Condition `json:"expect,omitempty"`
+	As      string     `json:"as,omitempty"`
+	Run     []string   `json:"run,omitempty"`
+	Output  Output     `json:"output,omitzero"`
+	Fails   bool       `json:"fails,omitempty"`
+	Manual  bool       `json:"manual,omitempty"` // only a person can judge it
+	Part    string     `json:"part,omitempty"`
+	Blocked bool       `json:"blocked,omitempty"` // a NetworkPolicy must drop the last command's connection
 
-	uses []string // the words that earlier criteria have under as
+	uses  []string // the words that earlier criteria have under as
+	ports []string // those of them whose port it uses
 }
 
 // Options describe the lab.
@@ -38,6 +43,8 @@ type Options struct {
 	Namespace string
 	// Names are the words under names, which as cannot use again.
 	Names []string
+	// Parts are the names of the lab's parts.
+	Parts []string
 	// CheckCommand rejects a command that the lab cannot run.
 	CheckCommand func(line string) error
 }
@@ -91,9 +98,13 @@ func parseCriterion(entry *node, o Options) (c Criterion, err error) {
 		err = entry.errorf("%q is manual, so it cannot have expect or run", c.Name)
 	case !c.Manual && c.Expect == nil && c.Run == nil:
 		err = entry.errorf("%q needs expect or run, or \"manual: true\"", c.Name)
-	case c.Run == nil && (c.Output.text != "" || c.Fails):
-		err = entry.errorf("%q has output or fails, which require run", c.Name)
-	case c.Fails && c.Output.text == "":
+	case c.Run == nil && (c.Output.text != "" || c.Fails || c.Blocked):
+		err = entry.errorf("%q has output, fails or blocked, which require run", c.Name)
+	case c.Part == "" && o.Parts != nil && !c.Manual:
+		err = entry.errorf("%q needs a part, one of %s", c.Name, strings.Join(o.Parts, ", "))
+	case c.Part != "" && !slices.Contains(o.Parts, c.Part):
+		err = entry.fields["part"].errorf("parts has no entry named %q", c.Part)
+	case c.Fails && !c.Blocked && c.Output.text == "":
 		err = entry.fields["fails"].errorf("fails requires output, because a mistyped command fails too")
 	case c.As != "" && !c.Expect.isOneObject():
 		err = entry.fields["as"].errorf("as requires an expect for one object, without a list, every, none or count")
@@ -117,6 +128,10 @@ func (c *Criterion) set(key string, n *node, o Options) (err error) {
 		c.Manual, err = n.asBool(key)
 	case "fails":
 		c.Fails, err = n.asBool(key)
+	case "blocked":
+		c.Blocked, err = n.asBool(key)
+	case "part":
+		c.Part, err = n.asText(key)
 	case "points":
 		c.Points, err = parsePoints(n)
 	case "run":
@@ -124,7 +139,8 @@ func (c *Criterion) set(key string, n *node, o Options) (err error) {
 	case "expect":
 		c.Expect, err = parseCondition(n, o)
 	default:
-		err = n.errorf("unknown field %q; expected name, points, hint, hidden, manual, expect, as, run, output or fails", key)
+		err = n.errorf("unknown field %q; expected name, points, hint, hidden, manual, part, expect, as, run, "+
+			"output, fails or blocked", key)
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kuberow/api/encryption"
+	"kuberow/walkthrough/classroom/internal/manifests"
 	"kuberow/walkthrough/classroom/internal/typo"
 )
 
@@ -16,6 +17,7 @@ type judge struct {
 	replace  func(string) string // puts in the lab's names
 	named    named
 	supposed *supposition
+	files    manifests.Files
 }
 
 // A search has the objects that can match some forms, or may have been meant to.
@@ -44,6 +46,9 @@ const (
 )
 
 func (j judge) condition(c *Condition) ([]Outcome, error) {
+	if c.file != nil {
+		return []Outcome{j.file(c.file)}, nil
+	}
 	if c.forms == nil {
 		return j.combination(c)
 	}
@@ -107,7 +112,9 @@ func (j judge) search(forms []*Expectation) (search, error) {
 		s.candidates = append(s.candidates, candidates...)
 		s.doubt = cmp.Or(s.doubt, doubt)
 	}
-	slices.SortStableFunc(s.candidates, func(a, b candidate) int { return byCloseness(a.comparison, b.comparison) })
+	slices.SortStableFunc(s.candidates, func(a, b candidate) int {
+		return cmp.Or(byFit(a.comparison, b.comparison), a.stated()-b.stated(), byCloseness(a.comparison, b.comparison))
+	})
 	isListed := map[*Object]bool{}
 	s.candidates = slices.DeleteFunc(s.candidates, func(c candidate) bool {
 		isRepeated := isListed[c.Object]

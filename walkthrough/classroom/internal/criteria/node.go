@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	yamlv2 "go.yaml.in/yaml/v2"
@@ -29,6 +30,8 @@ type node struct {
 	value  any    // of a scalar: a string, a bool or a json.Number
 	items  []*node
 	fields map[string]*node
+
+	isPort bool // it is a word's port, in a field that takes a number
 }
 
 func parseYAML(text []byte) (*node, error) {
@@ -181,6 +184,9 @@ func (n *node) replaced(replace func(text string, isPattern bool) string, isPatt
 	if text, isString := n.value.(string); isString {
 		c.text = replace(text, isPattern)
 		c.value = c.text
+		if _, err := strconv.Atoi(c.text); err == nil && portSyntax().MatchString(text) {
+			c.value = json.Number(c.text)
+		}
 	}
 	for _, item := range n.items {
 		c.items = append(c.items, item.replaced(replace, false))

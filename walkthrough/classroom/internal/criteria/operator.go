@@ -51,6 +51,9 @@ func testOf(operators *node) predicate.Test {
 func equal(a, b any, s shape) bool {
 	_, isNumberA := a.(json.Number)
 	_, isNumberB := b.(json.Number)
+	if isNumberA && s.is == stringType { // a word's port
+		return fmt.Sprint(a) == b
+	}
 	mayBeQuantity := s.is == quantityType || s.is == intOrStringType && s.schema != nil
 	if isNumberA && isNumberB || mayBeQuantity {
 		if order, comparable := predicate.CompareAmounts(a, b); comparable {

@@ -7,10 +7,15 @@ import (
 	"slices"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/walkthrough/classroom/internal/manifests"
 )
 
 // A Session judges the criteria of a lab in their order, for one student's cluster.
 type Session struct {
+	Files manifests.Files // the student's, if they are graded
+
+	standIns map[string]bool // the words whose object is only the closest
 	criteria []Criterion
 	named    named
 	cluster  *cluster // as it was last read
@@ -18,10 +23,12 @@ type Session struct {
 }
 
 // NewSession takes all criteria that will be judged, because later ones decide which object a criterion names.
-func NewSession(all []Criterion) *Session { return &Session{criteria: all, named: named{}} }
+func NewSession(all []Criterion) *Session {
+	return &Session{criteria: all, named: named{}, standIns: map[string]bool{}}
+}
 
-// Blocked reports whether a criterion uses the word of an earlier one that found no object. It then fails, and gets
-// [Session.NameClosest] instead of being run and judged.
+// Blocked reports whether a criterion uses the word of an earlier one that found no object or port. It then fails, and
+// gets [Session.NameClosest] instead of being run and judged.
 func (s *Session) Blocked(c Criterion) (Observation, bool) {
 	for _, word := range c.uses {
 		if s.named[word] == nil {
@@ -29,6 +36,11 @@ func (s *Session) Blocked(c Criterion) (Observation, bool) {
 			wanted := search{forms: s.criteria[giver].Expect.forms}
 			text := "This needs the " + wanted.kinds() + " that an earlier criterion did not find."
 			return Observation{Failed: true, Lines: []Line{{Text: text}}}, true
+		}
+	}
+	for _, word := range c.ports {
+		if o := s.named[word]; o.port() == "" {
+			return Observation{Failed: true, Lines: []Line{{Text: o.String() + " declares no port."}}}, true
 		}
 	}
 	return Observation{}, false
@@ -58,7 +70,7 @@ func (s *Session) Judge(
 	if err := s.read(ctx, db); err != nil {
 		return nil, err
 	}
-	j := judge{s.cluster, replace, s.named, &s.supposed}
+	j := judge{s.cluster, replace, s.named, &s.supposed, s.Files}
 	if c.As == "" {
 		return j.condition(c.Expect)
 	}
@@ -66,12 +78,55 @@ func (s *Session) Judge(
 	if err != nil {
 		return nil, err
 	}
-	if err := s.preferFitting(j, c, found.candidates); err != nil {
+	free, err := s.freeCandidates(j, c, found.candidates)
+	if err != nil {
 		return nil, err
 	}
-	outcome := found.some()
-	s.named[c.As] = outcome.Object
-	return []Outcome{outcome}, nil
+	if err := s.preferFitting(j, c, free); err != nil {
+		return nil, err
+	}
+	s.named[c.As] = nil
+	if len(free) > 0 {
+		found.candidates = free
+		s.name(c.As, free[0])
+	}
+	return []Outcome{found.some()}, nil
+}
+
+// name gives a word its object, which an earlier word loses if it was only the closest there.
+func (s *Session) name(word string, c candidate) {
+	for other, o := range s.named {
+		if s.standIns[other] && o.isSame(c.Object) {
+			s.named[other] = nil
+		}
+	}
+	s.named[word] = c.Object
+	s.standIns[word] = !c.ok()
+}
+
+// freeCandidates keeps two words from sharing an object that does not match both. If no candidate matches, it drops
+// those that another word has, and those that are the only match for a later one.
+func (s *Session) freeCandidates(j judge, giver Criterion, candidates []candidate) ([]candidate, error) {
+	if len(candidates) == 0 || candidates[0].ok() {
+		return candidates, nil
+	}
+	taken := slices.Collect(maps.Values(s.named))
+	isUnknown := func(word string) bool { return s.named[word] == nil }
+	for _, c := range s.criteria {
+		_, wasJudged := s.named[c.As]
+		if c.As == "" || c.As == giver.As || wasJudged || c.Hidden && !giver.Hidden || slices.ContainsFunc(c.uses, isUnknown) {
+			continue
+		}
+		found, err := j.search(c.Expect.forms)
+		if err != nil {
+			return nil, err
+		}
+		if matching := found.filter(candidate.ok); len(matching) == 1 {
+			taken = append(taken, matching[0].Object)
+		}
+	}
+	isTaken := func(c candidate) bool { return slices.ContainsFunc(taken, c.isSame) }
+	return slices.DeleteFunc(slices.Clone(candidates), isTaken), nil
 }
 
 // read keeps the objects until the cluster changes, since most criteria have no commands between them.
@@ -102,7 +157,7 @@ func (s *Session) read(ctx context.Context, db *sqlx.DB) error {
 // Otherwise the alphabet would decide whether a student's application or their database is meant.
 func (s *Session) preferFitting(j judge, c Criterion, candidates []candidate) error {
 	tied := 0
-	for tied < len(candidates) && candidates[tied].isAsCloseAs(candidates[0].comparison) {
+	for tied < len(candidates) && byFit(candidates[tied].comparison, candidates[0].comparison) == 0 {
 		tied++
 	}
 	if tied < 2 {

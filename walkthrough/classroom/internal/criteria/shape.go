@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"kuberow/api/openapi"
 )
 
@@ -199,4 +201,10 @@ func (s shape) zero() any {
 	return zeros[s.is]
 }
 
-func (s shape) isUnset(value any) bool { return value == nil || reflect.DeepEqual(value, s.zero()) }
+// isUnset also holds for an empty securityContext, which the server adds to every pod.
+func (s shape) isUnset(value any) bool {
+	if s.goType == reflect.TypeFor[corev1.PodSecurityContext]() || s.goType == reflect.TypeFor[corev1.SecurityContext]() {
+		s.omitsZero = true
+	}
+	return value == nil || reflect.DeepEqual(value, s.zero())
+}

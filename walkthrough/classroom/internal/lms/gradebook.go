@@ -33,6 +33,7 @@ type Score struct {
 	Uploader Uploader
 	Points   float64
 	Ungraded bool
+	Feedback string // plain text, for the column of comments
 	Withheld bool   // it has no score until the teacher decides a criterion
 	Person   Person // from a roster, if there is one; its accounts outrank Student
 	Absent   bool   // a zero for missing work, which replaces no score
@@ -116,6 +117,7 @@ func (g *Gradebook) Fill(scores []Score, total float64) Report {
 	g.matchEach(g.withoutClonePrefix(scores), &report, func(s *student, score Score) {
 		if g.enter(s, score, format(score.Points), &report) {
 			report.Filled++
+			g.comment(s, score.Feedback, &report)
 		}
 	})
 	return report

@@ -30,6 +30,8 @@ var (
 	moodleName = lazyregexp.New(`^([^_]+)_(\d+)_assignsubmission_`)  // full name, participant ID
 	canvasName = lazyregexp.New(`^([^\s_]+)_((?i)LATE_)?(\d+)_\d+_`) // lastfirst, user ID, attachment ID
 
+	// With anonymous grading, an ID of five letters and digits replaces the name and the user ID.
+	anonymousCanvasName = lazyregexp.New(`^(LATE_)?(anon_[A-Za-z0-9]{5})_\d+_`)
 	// The assignment and the username can both contain underscores, so together they are the ID.
 	blackboardName = lazyregexp.New(`^(.+?_[^_]+)_attempt_\d{4}(?:-\d\d){5}_`)
 	// User ID, assignment ID, a name that may begin with the username, and a date in the teacher's language
@@ -47,6 +49,9 @@ func UploaderOf(path string) Uploader {
 		}
 		if m := moodleName().FindStringSubmatch(part); m != nil {
 			return Uploader{System: moodle, Name: m[1], ID: m[2]}
+		}
+		if m := anonymousCanvasName().FindStringSubmatch(part); m != nil {
+			return Uploader{System: canvas, Name: m[2], ID: m[2], Late: m[1] != ""}
 		}
 		// Blackboard's week_1_4711_attempt_DATE begins as a file of Canvas does.
 		if m := canvasName().FindStringSubmatch(part); m != nil && !strings.HasPrefix(part[len(m[0]):], "attempt_2") {
@@ -71,6 +76,9 @@ func UploadedName(name string) string {
 		_, uploaded, _ := strings.Cut(name, "_assignsubmission_file_")
 		return uploaded
 	case canvas:
+		if prefix := anonymousCanvasName().FindString(name); prefix != "" {
+			return name[len(prefix):]
+		}
 		return canvasName().ReplaceAllString(name, "")
 	case blackboard:
 		return blackboardName().ReplaceAllString(name, "")

@@ -15,9 +15,15 @@ import (
 	"kuberow/walkthrough/classroom/internal/lms"
 )
 
+// Digests identify a submission's files.
+type Digests struct {
+	Work string // those that a decision is about
+	All  string
+}
+
 // Digest identifies a student's work, wherever the download is and whether it is unpacked. Unlike [Submission.Read],
 // it includes large and binary files, which a person may have judged. folder is as in [Options].
-func (s Submission) Digest(ctx context.Context, folder, tempDir string) (string, error) {
+func (s Submission) Digest(ctx context.Context, folder, tempDir string) (Digests, error) {
 	scope := Set{options: Options{Folder: folder}}
 	var all, inFolder []string
 	var hasKustomization bool
@@ -52,13 +58,17 @@ func (s Submission) Digest(ctx context.Context, folder, tempDir string) (string,
 			}
 		}
 		if err := w.Path(ctx, root); err != nil {
-			return "", err
+			return Digests{}, err
 		}
 	}
 	counted := inFolder
 	if hasKustomization || inFolder == nil { // a kustomization can use files outside the folder
 		counted = all
 	}
-	slices.Sort(counted)
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(counted, "\n")))), nil
+	return Digests{digestOfLines(counted), digestOfLines(all)}, nil
+}
+
+func digestOfLines(lines []string) string {
+	slices.Sort(lines)
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(lines, "\n"))))
 }

@@ -67,7 +67,10 @@ func Containing(ctx context.Context, from, tempDir string) (Submission, error) {
 const maxWrappers = 3
 
 // A Roster knows the students of a class. The zero value knows none.
-type Roster struct{ Gradebook *lms.Gradebook }
+type Roster struct {
+	Gradebook *lms.Gradebook
+	IsClass   bool // the teacher says that the path holds several students
+}
 
 // Matches returns the number of students who have one of the submissions.
 func (r Roster) Matches(submissions ...Submission) int {
@@ -110,7 +113,7 @@ func (r Roster) Find(ctx context.Context, from, tempDir string) (found []Submiss
 			return found, slices.DeleteFunc(others, isMetadata), err
 		}
 		found = latestAttempts(found)
-		if mayBeClass && r.isClass(l, found) {
+		if mayBeClass && r.isClass(l, found) || r.IsClass && len(found) > 1 {
 			return found, others, nil
 		}
 		if whole.Uploader.ID != "" || l.isRepository() || len(found) == 0 {

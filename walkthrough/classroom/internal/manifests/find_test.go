@@ -88,7 +88,7 @@ func TestFindWithARoster(t *testing.T) {
 		dir := writeTree(t, tree{c.from + ".zip": zipped(t, files)})
 		must(t, os.Rename(writeTree(t, files), filepath.Join(dir, c.from)))
 		for _, from := range []string{c.from, c.from + ".zip"} {
-			found, _, err := Roster{book}.Find(t.Context(), filepath.Join(dir, from), dir)
+			found, _, err := Roster{Gradebook: book}.Find(t.Context(), filepath.Join(dir, from), dir)
 			must(t, err)
 			var students []string
 			for _, s := range found {

@@ -27,6 +27,9 @@ type Location struct {
 
 // Locate finds a field of the object in its files. stored is the value that the cluster has, or nil.
 func (o Object) Locate(field fielddiff.Path, stored any) Location {
+	if o.chart != "" { // the lines of the output are not those of the template
+		return Location{Place: o.File}
+	}
 	var places []place
 	inputs := o.set.inputs[o.File]
 	for _, file := range append([]string{o.File}, inputs...) {

@@ -28,6 +28,7 @@ type Object struct {
 	defaultNamespace bool      // the manifest names none
 	document         *document // nil for the output of a kustomization
 	set              *Set
+	chart            string // the folder of the one that it comes from
 }
 
 var clusterScoped = sync.OnceValue(func() map[schema.GroupKind]bool {

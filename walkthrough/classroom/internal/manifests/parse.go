@@ -21,6 +21,10 @@ type Options struct {
 	Folder    string // if set, only what is inside a folder of this name counts
 	Namespace string // for objects that name none; empty means default
 
+	// With either, only these files and the output of these charts count. Both are patterns for [Matches].
+	Files []string
+	Chart string
+
 	Starters [][]byte // what the lab handed out, which is not the student's work
 }
 
@@ -38,6 +42,7 @@ type Set struct {
 	bypassed string          // a kustomization that lost its files, and so does not replace those next to it
 
 	inputs map[string][]string // the files that each kustomization reads
+	charts []string            // the folders that [Set.Render] renders
 
 	unbuilt []string // why the grader could not process a file, which may hold anything
 }
@@ -72,6 +77,7 @@ func Parse(files Files, options Options) (*Set, error) {
 	}
 	names := slices.Sorted(maps.Keys(files.Content))
 	used, failed := s.addKustomizations(names)
+	s.findCharts(names, used)
 	s.graded = maps.Clone(used)
 	if i := slices.IndexFunc(failed, s.lostItsFiles); i >= 0 {
 		s.bypassed = failed[i].name
@@ -85,10 +91,27 @@ func Parse(files Files, options Options) (*Set, error) {
 	for _, b := range failed { // now that the other files are known
 		s.rejectKustomization(b)
 	}
-	if len(s.objects)+len(s.unlisted) > maxObjects {
-		return nil, fmt.Errorf("it exceeds the limit of %d objects", maxObjects)
+	if err := s.checkCount(); err != nil {
+		return nil, err
 	}
 	return s, nil
+}
+
+func (s *Set) checkCount() error {
+	if len(s.objects)+len(s.unlisted) > maxObjects {
+		return fmt.Errorf("it exceeds the limit of %d objects", maxObjects)
+	}
+	return nil
+}
+
+// Unselected is the message about a file that [Options] does not name.
+const Unselected = "not among the files that the lab grades"
+
+// Uses reports whether the options name a file, or a chart or kustomization reads it.
+func (s *Set) Uses(name string) bool { return s.graded[name] || s.options.selects(name) }
+
+func (o Options) selects(name string) bool {
+	return o.Files == nil && o.Chart == "" || slices.ContainsFunc(o.Files, func(p string) bool { return Matches(p, name) })
 }
 
 // Empty reports whether the submission has no manifest, not even an invalid one.
@@ -133,6 +156,9 @@ func (s *Set) exclusion(name string) string {
 	if !s.inScope(name) {
 		return "outside the folder " + s.options.Folder
 	}
+	if !s.options.selects(name) {
+		return Unselected
+	}
 	lab := s.enclosing(name, "lab.yaml")
 	if path.Dir(lab) != "." && labSetting().Match(s.files.Content[lab]) { // a copy for the student's CI
 		return "part of the lab"
@@ -164,7 +190,7 @@ func (s *Set) addFile(name string) {
 	switch {
 	case chart != "" && strings.HasPrefix(name, path.Join(path.Dir(chart), "templates")+"/"):
 		if resemblesManifest(text) {
-			s.report(Skipped, name, "a Helm template; render the chart first")
+			s.report(Skipped, name, "a Helm template, in a chart that the lab does not name")
 		}
 	case !isData && (!hasVersion || !resemblesManifest(text)):
 		if hasExtension(name, scriptExtensions) || path.Base(name) == "Makefile" {
@@ -202,7 +228,7 @@ func (s *Set) addDocuments(name string, text []byte, isData bool) {
 		}
 	}
 	kustomization := s.enclosing(name, kustomizationNames...)
-	if kustomization != "" && kustomization != s.bypassed && s.inScope(kustomization) {
+	if kustomization != "" && kustomization != s.bypassed && s.inScope(kustomization) && s.options.selects(kustomization) {
 		s.unlisted = append(s.unlisted, objects...)
 		if len(objects) > 0 {
 			s.report(Skipped, name, "not in the output of "+kustomization)

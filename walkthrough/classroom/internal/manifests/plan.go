@@ -2,6 +2,8 @@ package manifests
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -53,12 +55,11 @@ func byContent(objects []Object) []Object {
 // maxPlans bounds the clusters that conflicting definitions cost.
 const maxPlans = 8
 
-// Plans returns a plan for each combination of conflicting definitions, or only some if there are too many.
+// Plans returns the ways to apply the files, or only some if there are too many. Each prefers one file's definitions,
+// and takes the remaining objects from the other files in the same way, so it never mixes two files that both work.
 // Definitions that were passed to [Set.Reject] come last in each, so that they cost no plan and are still reported.
 func (s *Set) Plans() (plans []Plan, complete bool) {
 	var base, rejected Plan
-	combinations := 1
-	widest := 1
 	for _, definitions := range group(byContent(s.objects)) {
 		// A starter file of the lab gives way to the student's own definition.
 		if own, _ := partition(definitions, func(o Object) bool { return !s.isStarter(o.File) }); own != nil {
@@ -67,26 +68,100 @@ func (s *Set) Plans() (plans []Plan, complete bool) {
 		valid, invalid := partition(definitions, func(o Object) bool { return !s.rejected[o.canonical()] })
 		base = append(base, valid)
 		rejected = append(rejected, invalid)
-		combinations = min(combinations*max(1, len(valid)), maxPlans+1)
-		widest = max(widest, len(valid))
 	}
-	complete = combinations <= maxPlans
-	if !complete { // plan n has definition n of every object
-		combinations = min(widest, maxPlans)
-	}
-	for n := range combinations {
+	choices, complete := combine(s.sources(base))
+	for _, chosen := range choices {
 		var plan Plan
 		for i, definitions := range base {
-			choices := max(1, len(definitions))
-			first := n % choices
-			plan = append(plan, slices.Concat(definitions[first:], definitions[:first], rejected[i]))
-			if complete {
-				n /= choices
-			}
+			plan = append(plan, slices.Concat(definitions[chosen[i]:], definitions[:chosen[i]], rejected[i]))
 		}
 		plans = append(plans, plan)
 	}
 	return plans, complete
+}
+
+// A choice maps entries of a plan to one of their definitions.
+type choice map[int]int
+
+// sources returns what each file or chart chooses among the conflicting definitions, in an order that does not depend
+// on names. A file that defines an object twice counts as two files.
+func (s *Set) sources(p Plan) (sources []choice) {
+	type position struct{ entry, definition int }
+	positions := map[string]position{}
+	for i, definitions := range p {
+		for n, o := range definitions {
+			if len(definitions) > 1 {
+				positions[o.canonical()] = position{i, n}
+			}
+		}
+	}
+	byFile := map[string][]choice{}
+	for _, o := range s.objects {
+		at, conflicts := positions[o.canonical()]
+		if !conflicts {
+			continue
+		}
+		file := cmp.Or(o.chart, o.File)
+		i := slices.IndexFunc(byFile[file], func(c choice) bool { return !c.has(at.entry) })
+		if i < 0 {
+			i = len(byFile[file])
+			byFile[file] = append(byFile[file], choice{})
+		}
+		byFile[file][i][at.entry] = at.definition
+	}
+	sources = slices.Concat(slices.Collect(maps.Values(byFile))...)
+	slices.SortFunc(sources, func(a, b choice) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+	return sources
+}
+
+func (c choice) has(entry int) bool {
+	_, found := c[entry]
+	return found
+}
+
+// over returns the choice with the entries of another that it lacks.
+func (c choice) over(other choice) choice {
+	both := maps.Clone(other)
+	maps.Copy(both, c)
+	return both
+}
+
+// combine returns the result of each order of the sources. If there are too many, each source comes first once.
+func combine(sources []choice) (all []choice, complete bool) {
+	visited := map[string]bool{}
+	var extend func(partial choice)
+	extend = func(partial choice) {
+		key := fmt.Sprint(partial)
+		if visited[key] || len(all) > maxPlans {
+			return
+		}
+		visited[key] = true
+		isWhole := true
+		for _, source := range sources {
+			if more := partial.over(source); len(more) > len(partial) {
+				isWhole = false
+				extend(more)
+			}
+		}
+		if isWhole {
+			all = append(all, partial)
+		}
+	}
+	extend(choice{})
+	if len(all) <= maxPlans {
+		return all, true
+	}
+	all = nil
+	for first := range sources {
+		whole := choice{}
+		for _, source := range slices.Concat(sources[first:], sources[:first]) {
+			whole = whole.over(source)
+		}
+		if len(all) < maxPlans && !slices.ContainsFunc(all, func(c choice) bool { return maps.Equal(c, whole) }) {
+			all = append(all, whole)
+		}
+	}
+	return all, false
 }
 
 // Reject takes a definition that the API server has rejected out of the choices of [Set.Plans].

@@ -31,8 +31,15 @@ var (
 type Files struct {
 	Content map[string][]byte
 	Unread  map[string]error // what could have held manifests
+	Large   []string         // the other files that were not read
 
 	flat bool // they were uploaded one by one, without their folders
+}
+
+// Text returns the content of a file, decoded as kubectl would.
+func (f Files) Text(name string) (text []byte, found bool) {
+	raw, found := f.Content[name]
+	return decodeText(raw), found
 }
 
 // toolFolders hold other people's files, or old copies of the student's. Other hidden folders are read, because
@@ -121,6 +128,8 @@ func (r *reader) add(name string, f archive.File) error {
 		r.size += len(content)
 	case hasExtension(name, dataExtensions):
 		return errFileSize
+	default:
+		r.Large = append(r.Large, name)
 	}
 	return nil
 }

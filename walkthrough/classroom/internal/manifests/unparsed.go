@@ -43,7 +43,7 @@ func (s *Set) rejectSyntax(file string, d *document) {
 	message := d.err.Error()
 	if match := syntaxLine().FindStringSubmatch(message); match != nil {
 		place = file + ":" + match[1]
-		message = "invalid YAML: " + strings.TrimPrefix(message, match[0])
+		message = "invalid YAML: " + strings.TrimPrefix(message, match[0]) + textfile.TabAdvice(d.err, d.inPlace())
 	}
 	s.report(Rejected, place, message)
 	s.Findings = append(s.Findings, d.oddSpace(file)...)
