@@ -119,7 +119,7 @@ func usePlayground(t *testing.T, link string) {
 	b.typeKeys("nginx")
 	b.enter()
 	b.await(screenOf("room.screen"), "deployment.apps/web created")
-	b.do(chromedp.Navigate(b.eval(`document.querySelector('#ripple').src`))) // scripts cannot reach into the frame
+	b.do(chromedp.Navigate(b.eval(`document.querySelector('#ripple').dataset.address`))) // scripts cannot reach into the frame
 	b.see("#title", "kubectl create deployment")
 	b.await(`origin`, "null")
 	b.eval(`document.querySelector('#question').value = 'SELECT upper(name) FROM deployments'`)

@@ -157,7 +157,7 @@ func TestWorkbenchText(t *testing.T) {
 	b.await(wrongAdvice, "false")
 	b.inspect("drill")
 
-	ripple := b.eval(`document.querySelector('#ripple').src`) // scripts cannot reach into the frame
+	ripple := b.eval(`document.querySelector('#ripple').dataset.address`) // scripts cannot reach into the frame
 	b.do(chromedp.EmulateViewport(290, 700), chromedp.Navigate(ripple))
 	b.see("#title", "kubectl")
 	b.await(`(names => names.length > 3 && names.every(name => {

@@ -19,6 +19,7 @@ func requestedUntil(r *http.Request) (int64, error) {
 
 func (h *hub) serveExtensions(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
 	var all classdb.Extensions
+	h.locked(func() { all = s.extension.Summary() })
 	for _, a := range h.graded() {
 		all.Add(&a.Assignment, h.recordOf(s, a.ID), h.now())
 	}
@@ -34,23 +35,16 @@ func (h *hub) extendAll(w http.ResponseWriter, r *http.Request, s *student) (any
 	if err != nil {
 		return nil, err
 	}
-	e := classdb.GeneralExtension{ReplacesOwn: form.ReplacesOwn}
-	if e.Until, err = classdb.ParseLocalTime(form.Until, form.TimeZone); err != nil {
+	until, err := classdb.ParseLocalTime(form.Until, form.TimeZone)
+	if err != nil {
 		return nil, err
 	}
-	if e.Until != 0 && e.Until <= h.now() {
+	if until != 0 && until <= h.now() {
 		return nil, errors.New("the extension must end in the future")
 	}
 	h.recording.Lock()
 	defer h.recording.Unlock()
-	var changed []classdb.Record
-	for _, a := range h.graded() {
-		before := h.recordOf(s, a.ID)
-		if after := e.Apply(&a.Assignment, before, h.now()); after != before {
-			changed = append(changed, after)
-		}
-	}
-	if err := h.db.Grades.Put("", changed...); err != nil {
+	if err := h.db.Grades.ExtendAll(s.ID, until, form.ReplacesOwn); err != nil {
 		return nil, err
 	}
 	if err := h.loadRecords(s); err != nil {

@@ -3,9 +3,12 @@ package hub
 import (
 	"encoding/csv"
 	"fmt"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // threeWeeks has the assignments 2, 3 and 4, which are due on March 24, March 31 and April 7.
@@ -79,4 +82,65 @@ func TestScoresFormIsStoredWholeOrNotAtAll(t *testing.T) {
 	c.must(line, form(1, "2030-04-02"))
 	c.expectDue("2030-04-02 2030-03-31 2030-04-07")
 	c.exports("grades.csv", "Ada", map[string]string{"points": "1"})
+}
+
+// The model is the rule as the manual states it, in days of March 2030, with 0 for none.
+func TestDueDatesFollowTheGeneralExtension(t *testing.T) {
+	type state struct {
+		due, own                 int
+		closed, isOwn, isCovered bool // isOwn and isCovered are for extensions that were granted after the closing
+	}
+	day := func(n int) string { return time.Date(2030, 3, n, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
+	for seed := range uint64(3) {
+		r := rand.New(rand.NewPCG(seed, 152))
+		c := threeWeeks(t)
+		all := []*state{{due: 24}, {due: 31}, {due: 38}}
+		until := 0
+		for range 30 {
+			i := r.IntN(len(all))
+			a := all[i]
+			path := fmt.Sprint("POST assignments/", i+2)
+			switch later := 60 + r.IntN(40); r.IntN(7) {
+			case 0, 1:
+				until = later
+				c.must(extendAllLine, noonOf(day(until)))
+				for _, a := range all {
+					a.isCovered = a.closed
+				}
+			case 2:
+				until = 0
+				c.must(extendAllLine, "{}")
+			case 3:
+				a.due = later
+				c.must(path+"/settings", `{"due": "`+day(a.due)+`T12:00", "timeZone": "UTC"}`)
+			case 4:
+				*a = state{due: a.due, own: a.own, closed: !a.closed}
+				c.must(path+"/open", fmt.Sprint(!a.closed))
+			case 5:
+				if a.closed || later > a.due {
+					a.own = later
+					a.isOwn = a.closed
+					c.must(path+"/students/1/extension", noonOf(day(later)))
+				}
+			case 6:
+				if len(all) == 3 {
+					all = append(all, &state{due: 45})
+					c.must(loadLine, "weeks: [{title: A, exercises: [1]}, {title: B, exercises: [2]}, "+
+						"{title: C, exercises: [3]}, {title: D, exercises: [4]}]")
+				}
+			}
+			grades, err := c.grades(c.graded(), c.student(1))
+			check(t, err)
+			for i, a := range all {
+				want := max(a.due, a.own, until)
+				if a.closed {
+					want = max(map[bool]int{true: a.own}[a.isOwn], map[bool]int{true: until}[a.isCovered])
+				}
+				got := time.Unix(grades[i].Deadline, 0).UTC().Format(time.DateOnly)
+				if isClosed := grades[i].Phase == classdb.Closed; isClosed != (want == 0) || want != 0 && got != day(want) {
+					t.Fatalf("seed %d: %+v with the rule %d is %s until %s", seed, a, until, grades[i].Phase, got)
+				}
+			}
+		}
+	}
 }

@@ -13,7 +13,7 @@ func (h *hub) grades(assignments []*assignment, students ...*student) ([]classdb
 	h.locked(func() {
 		for _, a := range assignments {
 			for _, s := range students {
-				g := classdb.NewGrade(&a.Assignment, s.ID, s.person(), s.records[a.ID], s.failures[a.ID].reason, now)
+				g := classdb.NewGrade(&a.Assignment, s.ID, s.person(), s.record(a.ID), s.failures[a.ID].reason, now)
 				g.Worth = h.maximumOf(a).Points
 				grades = append(grades, g)
 			}

@@ -15,7 +15,12 @@ func (h *hub) loadRecords(s *student) error {
 	if err != nil {
 		return err
 	}
+	extension, err := h.db.Grades.GeneralExtension(s.ID)
+	if err != nil {
+		return err
+	}
 	h.update(s, func() {
+		s.extension = extension
 		clear(s.records)
 		for _, r := range all {
 			s.records[r.Assignment] = r
@@ -27,10 +32,15 @@ func (h *hub) loadRecords(s *student) error {
 func (h *hub) recordOf(s *student, assignment int64) classdb.Record {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	return s.record(assignment)
+}
+
+// record needs the hub's mutex.
+func (s *student) record(assignment int64) classdb.Record {
 	r := s.records[assignment]
 	r.Student = s.ID
 	r.Assignment = assignment
-	return r
+	return s.extension.Cover(r)
 }
 
 // changeRecord commits a change before anyone sees it.

@@ -31,8 +31,9 @@ type student struct {
 
 	token     string                   // in the address of the student's ripple, which cannot use cookies
 	records   map[int64]classdb.Record // by assignment
-	failures  map[int64]failure        // likewise
-	movedFrom int64                    // the assignment whose closing moved the student to the current one
+	extension classdb.GeneralExtension
+	failures  map[int64]failure // by assignment
+	movedFrom int64             // the assignment whose closing moved the student to the current one
 
 	status     workspace.Status
 	advancedAt int64 // when a step or check was last completed

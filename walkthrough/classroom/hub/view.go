@@ -48,7 +48,7 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 				graded = append(graded, a)
 			}
 			own := *a
-			own.Open = a.Phase(s.records[a.ID], now) == classdb.Opened
+			own.Open = a.Phase(s.record(a.ID), now) == classdb.Opened
 			v.Assignments = append(v.Assignments, &own)
 		}
 		changed = s.changed

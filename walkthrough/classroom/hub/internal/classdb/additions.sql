@@ -132,15 +132,17 @@ CREATE TABLE IF NOT EXISTS assignment_maximum (
   points     REAL NOT NULL
 ) STRICT;
 
--- Rows of the table record whose extension was granted for all of the student's assignments at once, with the
--- extension that they have without it.
-CREATE TABLE IF NOT EXISTS general_extension (
-  student         INTEGER NOT NULL,
-  assignment      INTEGER NOT NULL,
-  own_until       INTEGER NOT NULL,
-  own_after_close INTEGER NOT NULL,
-  PRIMARY KEY (student, assignment),
-  FOREIGN KEY (student, assignment) REFERENCES record ON DELETE CASCADE
+-- An extension of all of a student's assignments except exams. Each due date follows from it when it is needed.
+CREATE TABLE IF NOT EXISTS student_extension (
+  student INTEGER PRIMARY KEY REFERENCES student ON DELETE CASCADE,
+  until   INTEGER NOT NULL
+) STRICT;
+
+-- The assignments that were already closed when it was granted, and that the teacher has not closed or opened since.
+CREATE TABLE IF NOT EXISTS extension_after_close (
+  student    INTEGER NOT NULL REFERENCES student_extension ON DELETE CASCADE,
+  assignment INTEGER NOT NULL REFERENCES assignment,
+  PRIMARY KEY (student, assignment)
 ) STRICT;
 
 -- The recoveries that happened because the class was restored from a backup or a copy.

@@ -45,7 +45,8 @@ func (all Assignments) SetOpen(id int64, open bool) error {
 		}
 		// Version 1 closed assignments without collecting them.
 		_, err := tx.Exec(`UPDATE record SET after_close = 0, uncollected = uncollected OR started AND collected_at = 0
-			WHERE assignment = ?`, id)
+			WHERE assignment = ?1;
+			DELETE FROM extension_after_close WHERE assignment = ?1`, id)
 		return err
 	})
 }

@@ -18,6 +18,7 @@ const (
 
 // Deadline returns when the assignment closes for the student with this record, or 0.
 func (a *Assignment) Deadline(r Record) int64 {
+	r = a.withGeneral(r)
 	var due int64
 	switch {
 	case !a.Open && r.AfterClose:
@@ -34,11 +35,13 @@ func (a *Assignment) Deadline(r Record) int64 {
 
 // isExtended is false for an extension that a later due date has overtaken.
 func (a *Assignment) isExtended(r Record) bool {
+	r = a.withGeneral(r)
 	return r.ExtraMinutes != 0 || r.ExtendedTo > a.DueAt || r.AfterClose && r.ExtendedTo != 0
 }
 
 // Phase returns where the assignment stands for the student with this record.
 func (a *Assignment) Phase(r Record, now int64) Phase {
+	r = a.withGeneral(r)
 	switch due := a.Deadline(r); {
 	case a.Deleted, !a.Open && !r.AfterClose, due != 0 && now >= due:
 		return Closed

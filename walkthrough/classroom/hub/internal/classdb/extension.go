@@ -36,9 +36,6 @@ func (a *Assignment) Extend(before Record, e Extension, now int64) (Record, erro
 	after.ExtendedTo = until
 	after.AfterClose = until != 0 && !a.Open
 	after.ExtraMinutes = e.Minutes
-	if until != before.ExtendedTo {
-		after.general = general{}
-	}
 	if isNew || e.Minutes > before.ExtraMinutes {
 		err = a.checkExtension(before, after, now)
 	}

@@ -1,64 +1,98 @@
 package classdb
 
-// A general extension covers all of a student's assignments except exams. A student has at most one, so the next
-// one corrects it. Each record remembers the extension that it has without it.
+import (
+	"errors"
+	"slices"
 
-// general is a row of the table general_extension. The zero value stands for a missing row.
-type general struct {
-	IsGeneral     bool  `json:"-" db:"is_general"`
-	OwnUntil      int64 `json:"-" db:"own_until"`
-	OwnAfterClose bool  `json:"-" db:"own_after_close"`
+	"github.com/jmoiron/sqlx"
+)
+
+// A GeneralExtension is a rule for all of a student's assignments, including later ones. It covers no exam, and no
+// assignment that was closed after it was granted. The zero value extends nothing.
+type GeneralExtension struct {
+	until      int64
+	afterClose []int64 // the assignments that were closed before
 }
 
-// withoutGeneral returns the record with the extension that was granted for its assignment alone, if there is one.
-func (r Record) withoutGeneral() Record {
-	if r.IsGeneral {
-		r.ExtendedTo = r.OwnUntil
-		r.AfterClose = r.AfterClose && r.OwnAfterClose // closing the assignment has ended both
-		r.general = general{}
+// general is what the rule says about one assignment. It is never stored with a record.
+type general struct {
+	until      int64
+	afterClose bool
+}
+
+// Cover returns a record whose deadline follows the rule.
+func (e GeneralExtension) Cover(r Record) Record {
+	r.general = general{e.until, slices.Contains(e.afterClose, r.Assignment)}
+	return r
+}
+
+// withGeneral returns the record with the later of its own extension and the general one.
+func (a *Assignment) withGeneral(r Record) Record {
+	switch rule := r.general; {
+	case a.Exam || rule.until <= a.OpensAt:
+	case a.Open && a.DueAt != 0, rule.afterClose && r.AfterClose:
+		r.ExtendedTo = max(r.ExtendedTo, rule.until)
+	case !a.Open && rule.afterClose: // closing has ended the record's own
+		r.ExtendedTo = rule.until
+		r.AfterClose = true
 	}
 	return r
 }
 
-// GeneralExtension replaces the one that a student has.
-type GeneralExtension struct {
-	Until       int64 // 0 withdraws it
-	ReplacesOwn bool  // it also ends the running extensions of single assignments
+// GeneralExtension returns that of a student.
+func (g Grades) GeneralExtension(student int64) (e GeneralExtension, err error) {
+	_, err = getOptional(g.db, &e.until, `SELECT until FROM student_extension WHERE student = ?`, student)
+	const closedSQL = `SELECT assignment FROM extension_after_close WHERE student = ?`
+	return e, errors.Join(err, g.db.Select(&e.afterClose, closedSQL, student))
 }
 
-// Apply returns the student's record for one assignment. That is extended only if it would close sooner.
-func (e GeneralExtension) Apply(a *Assignment, r Record, now int64) Record {
-	if a.Exam {
-		return r
+// ExtendAll replaces a student's general extension, or withdraws it if until is 0. With replacesOwn, it also ends the
+// running extensions of single assignments, except exams.
+func (g Grades) ExtendAll(student, until int64, replacesOwn bool) error {
+	records, err := g.Records(student)
+	if err != nil {
+		return err
 	}
-	r = r.withoutGeneral()
-	if e.ReplacesOwn && r.ExtendedTo > now {
-		r.ExtendedTo = 0
-		r.AfterClose = false
-	}
-	after := a.extendedTo(r, e.Until)
-	if after != r {
-		after.general = general{IsGeneral: true, OwnUntil: r.ExtendedTo, OwnAfterClose: r.AfterClose}
-	}
-	return after
+	return transact(g.db, func(tx *sqlx.Tx) error {
+		var exams []int64
+		if err := tx.Select(&exams, `SELECT id FROM assignment WHERE exam`); err != nil {
+			return err
+		}
+		for _, r := range records {
+			if !replacesOwn || r.ExtendedTo <= g.now() || slices.Contains(exams, r.Assignment) {
+				continue
+			}
+			r.ExtendedTo = 0
+			r.AfterClose = false
+			if err := r.store(tx); err != nil {
+				return err
+			}
+		}
+		_, err := tx.Exec(`DELETE FROM student_extension WHERE student = ?1;
+			INSERT INTO student_extension SELECT ?1, ?2 WHERE ?2 <> 0;
+			INSERT INTO extension_after_close SELECT ?1, id FROM assignment WHERE NOT open AND ?2 <> 0`, student, until)
+		return err
+	})
 }
 
 // Extensions summarizes those of one student, except for exams.
 type Extensions struct {
-	General  int   `json:"general"`  // the number of assignments that the general extension covers
-	Until    int64 `json:"until"`    // when that ends
+	General  int   `json:"general"`  // the number of assignments whose deadline the general extension moves
+	Until    int64 `json:"until"`    // when that ends; 0 if there is none
 	Own      int   `json:"own"`      // the number that have a running extension of their own
 	OwnUntil int64 `json:"ownUntil"` // when the last of those ends
 }
 
+// Summary returns the rule's part of the summary.
+func (e GeneralExtension) Summary() Extensions { return Extensions{Until: e.until} }
+
 // Add counts the student's record for one assignment.
 func (e *Extensions) Add(a *Assignment, r Record, now int64) {
-	if r.IsGeneral {
+	if a.Deadline(r) != a.Deadline(GeneralExtension{}.Cover(r)) {
 		e.General++
-		e.Until = max(e.Until, r.ExtendedTo)
 	}
-	if own := r.withoutGeneral().ExtendedTo; own > now && !a.Exam {
+	if r.ExtendedTo > now && !a.Exam {
 		e.Own++
-		e.OwnUntil = max(e.OwnUntil, own)
+		e.OwnUntil = max(e.OwnUntil, r.ExtendedTo)
 	}
 }

@@ -38,7 +38,8 @@ type Record struct {
 	AfterClose   bool  `json:"-" db:"after_close"`
 	ExtraMinutes int64 `json:"extraMinutes" db:"extra_minutes"`
 	Override
-	general
+
+	general general // see [GeneralExtension.Cover]
 }
 
 // Override is any of a teacher's score, an excusal and a comment.
@@ -79,10 +80,8 @@ func (edit OverrideEdit) Apply(r Record) (Record, error) {
 
 // Records returns those that the student has a row for.
 func (g Grades) Records(student int64) (all []Record, err error) {
-	err = g.db.Select(&all, `SELECT record.*, (student, assignment) IN excused_record AS excused,
-		own_until IS NOT NULL AS is_general, coalesce(own_until, 0) AS own_until,
-		coalesce(own_after_close, 0) AS own_after_close
-		FROM record LEFT JOIN general_extension USING (student, assignment) WHERE student = ?`, student)
+	err = g.db.Select(&all, `SELECT record.*, (student, assignment) IN excused_record AS excused
+		FROM record WHERE student = ?`, student)
 	return all, err
 }
 
@@ -114,7 +113,7 @@ func (g Grades) Restart(r Record) error {
 func (r Record) store(tx *sqlx.Tx) error {
 	_, err := tx.Exec(`DELETE FROM record WHERE student = ?1 AND assignment = ?2;
 		DELETE FROM excused_record WHERE student = ?1 AND assignment = ?2`, r.Student, r.Assignment)
-	if err != nil || r == (Record{Student: r.Student, Assignment: r.Assignment}) {
+	if err != nil || r == (Record{Student: r.Student, Assignment: r.Assignment, general: r.general}) {
 		return err
 	}
 	_, err = tx.NamedExec(`INSERT INTO record VALUES (:student, :assignment, :started, :started_at, :uncollected,
@@ -122,8 +121,6 @@ func (r Record) store(tx *sqlx.Tx) error {
 	if err != nil {
 		return err
 	}
-	_, err = tx.Exec(`INSERT INTO excused_record SELECT ?1, ?2 WHERE ?3;
-		INSERT INTO general_extension SELECT ?1, ?2, ?5, ?6 WHERE ?4`,
-		r.Student, r.Assignment, r.Excused, r.IsGeneral, r.OwnUntil, r.OwnAfterClose)
+	_, err = tx.Exec(`INSERT INTO excused_record SELECT ?1, ?2 WHERE ?3`, r.Student, r.Assignment, r.Excused)
 	return err
 }

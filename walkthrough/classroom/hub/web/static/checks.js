@@ -8,7 +8,10 @@ const describe = ({ fact, passed }) => `${passed ? 'Done' : 'Not yet'}: ${fact}`
 
 /** @type {(check: Check, open: boolean) => (Node | string)[]} */
 function contents({ fact, passed, seen }, open) {
-  const [reason, ...advice] = seen.split('\n');
+  const [first, ...rest] = seen.split('\n');
+  // Without its hint, a check that only waits for another would seem to contradict what it saw.
+  const waits = rest[0]?.startsWith('This counts');
+  const reason = waits ? `${first} ${rest.join(' ')}` : first, advice = waits ? [] : rest;
   return [
     make('span', { className: passed ? 'good' : 'missing', role: 'img', ariaLabel: passed ? 'Done' : 'Not yet' },
       passed ? '✓' : '○'),
@@ -19,7 +22,7 @@ function contents({ fact, passed, seen }, open) {
 }
 
 /** @param {number} seconds */
-function describeTime(seconds) {
+export function describeTime(seconds) {
   const time = new Date(seconds * 1000);
   const isToday = time.toDateString() === new Date().toDateString();
   return isToday ? time.toLocaleTimeString() : time.toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });

@@ -1,4 +1,5 @@
 // What both pages need. Neither ever assigns HTML: all text from students and containers becomes text nodes.
+import { clearTab } from './tab-storage.js';
 
 /**
  * @typedef {{ id: number, kind: string, name: string, title: string, open: boolean }} Assignment
@@ -101,6 +102,37 @@ async function checkFile(body) {
   throw new Error(`the file “${body.name}” has changed or moved since you chose it; choose it again`);
 }
 
+const PATIENCE = 1000; // in milliseconds
+const busy = { actions: 0, requests: 0 };
+
+/**
+ * Runs an action of the user. Its slow requests show that the page is working.
+ * @param {() => unknown} action
+ */
+export async function perform(action) {
+  busy.actions++;
+  try {
+    await action();
+  } finally {
+    busy.actions--;
+  }
+}
+
+/** Shows a notice from a second on, until the returned function is called. */
+function showWorking() {
+  if (!busy.actions) return () => {};
+  busy.requests++;
+  const timer = setTimeout(() => {
+    if (document.querySelector('#working')) return;
+    const parent = document.querySelector('dialog[open]') ?? document.body; // a dialog covers everything else
+    parent.append(make('p', { id: 'working', className: 'badge working', role: 'status' }, 'Working…'));
+  }, PATIENCE);
+  return () => {
+    clearTimeout(timer);
+    if (--busy.requests === 0) document.querySelector('#working')?.remove();
+  };
+}
+
 /**
  * Sends a GET request, or a POST request if there is a body. An error's cause is the status, or SIGNED_OUT.
  * @param {string} path
@@ -114,6 +146,7 @@ export async function send(path, body, signal) {
     : { method: 'POST', body: body instanceof Blob ? body : JSON.stringify(body) };
   const headers = { Accept: 'application/json, */*' }; // for this, oauth2-proxy starts no sign-in
   const response = await fetch(`api/${path}`, { ...options, headers, signal, redirect: 'manual' })
+    .finally(showWorking())
     .catch(async () => {
       await checkFile(body);
       throw new Error('the class is unreachable');
@@ -166,7 +199,7 @@ export function sentence(error) {
 export const guarded = action => async () => {
   try {
     show(byID('warning'));
-    await action();
+    await perform(action);
   } catch (error) {
     show(byID('warning'), sentence(error));
   }
@@ -184,7 +217,10 @@ export async function logIn(role) {
 }
 
 /** @param {'student' | 'teacher'} role */
-export const logOut = role => call('login', { role, key: '' }).then(() => location.reload());
+export const logOut = role => call('login', { role, key: '' }).then(() => {
+  clearTab();
+  location.reload();
+});
 
 /**
  * Describes a position, and returns it as a fraction. A lesson's exercise is its last quarter.

@@ -2,7 +2,7 @@
 // drops a text that may exist nowhere else: the student decides both.
 import { CodeArea } from './code.js';
 import { byID, guarded, make, save, sentence, show } from './common.js';
-import { RecentSaves } from './recent-saves.js';
+import { forgetSaves, rememberSave, rescueSaves } from './recent-saves.js';
 import { callBriefly, listFiles, pathIn, WorkingFile } from './working-file.js';
 
 const SAVE_DELAY = 300;
@@ -16,8 +16,7 @@ export class Editor {
     edit: () => this.#edited(), save: () => this.save(), focus: () => this.refresh(),
   });
   #assignment = 0; // that the page shows; an unsaved file can belong to another
-  #recoveries = 0; // of that assignment's work
-  #recent = new RecentSaves();
+  #attempt = { assignment: 0, restarts: 0, recoveries: 0 }; // at that assignment
   #draft = ''; // the file for which a command waits; see runner/editing.go
   #connected = false;
   #timer = 0;
@@ -73,12 +72,9 @@ export class Editor {
     return Boolean(this.#file) && this.#file?.assignment !== this.#assignment;
   }
 
-  /**
-   * @param {number} assignment
-   * @param {number} recoveries
-   */
-  showAssignment(assignment, recoveries) {
-    this.#recoveries = recoveries;
+  /** @param {import('./recent-saves.js').Attempt} attempt */
+  showAssignment(attempt) {
+    const { assignment } = this.#attempt = attempt;
     if (assignment === this.#assignment) return;
     this.#assignment = assignment;
     this.#report();
@@ -135,8 +131,8 @@ export class Editor {
   }
 
   async #rescue() {
-    const open = this.#elsewhere ? '' : this.#name;
-    const copies = await this.#recent.rescue(this.#assignment, this.#recoveries, open).catch(() => []);
+    const held = this.dirty && !this.#elsewhere ? this.#name : '';
+    const copies = await rescueSaves(this.#attempt, held).catch(() => []);
     if (!copies.length) return;
     show(byID('warning'), `The restored save lacks your last edits. They are in ${copies.join(', ')}.`);
   }
@@ -155,6 +151,7 @@ export class Editor {
 
   /** Closes a file that the student has chosen to delete. */
   forget() {
+    forgetSaves(this.#assignment);
     return this.#enqueue(async () => this.#elsewhere ? undefined : this.#show());
   }
 
@@ -241,11 +238,11 @@ export class Editor {
   /** @param {WorkingFile} file */
   async #write(file) {
     const text = this.#area.value;
-    const recoveries = this.#recoveries;
+    const attempt = this.#attempt;
     this.#saved = undefined;
     await file.write(text);
     this.#saved = text;
-    if (!this.#awaited) this.#recent.remember(file, recoveries);
+    if (!this.#awaited) rememberSave(file, attempt);
   }
 
   /** Ends a conflict with the area's text. The file's may exist nowhere else either, so it gets a copy. */
@@ -264,6 +261,7 @@ export class Editor {
   async #discard() {
     const file = this.#elsewhere ? undefined : this.#file;
     const text = await file?.read().catch(() => undefined); // the assignment may have closed
+    if (file) forgetSaves(file.assignment, file.name);
     this.#show(text === undefined ? undefined : file, text);
   }
 

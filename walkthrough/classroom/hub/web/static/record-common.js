@@ -66,7 +66,7 @@ export function describeDates(a, g) {
 /** @type {(a: Scheduled, g: Grade) => string} */
 function describePhase(a, g) {
   const due = g.deadline ? `Due ${formatTime(g.deadline)}${g.extended ? ' (extended)' : ''}` : 'No due date';
-  if (g.phase === 'closed') return g.deadline ? `Closed · ${due}` : 'Closed';
+  if (g.phase === 'closed') return g.deadline && g.deadline * 1000 <= Date.now() ? `Closed · ${due}` : 'Closed';
   return g.phase === 'scheduled' ? `Opens ${formatTime(a.opensAt)} · ${due}` : due;
 }
 

@@ -5,6 +5,15 @@ import { byID, call, make, sentence, show } from './common.js';
 
 const NONE = 'Your cluster has no Service or Ingress yet. Create one, for example with kubectl expose.';
 
+/**
+ * Unlike an assignment to src, this adds no entry to the history that Back goes through.
+ * @type {(frame: HTMLIFrameElement, address: string) => void}
+ */
+function load(frame, address) {
+  frame.dataset.address = new URL(address || 'about:blank', location.href).href;
+  frame.contentWindow?.location.replace(frame.dataset.address);
+}
+
 export class Side {
   #tabs = [byID('ripple-tab'), byID('application-tab')];
   #menu = byID('applications', HTMLSelectElement);
@@ -15,6 +24,7 @@ export class Side {
   #prefix = '';
   #cluster = '';
   #loaded = '';
+  #chosen = ''; // by the student; it outlasts an empty menu
   #ripple;
 
   /** @param {string} ripple Its address. */
@@ -26,7 +36,10 @@ export class Side {
         if (key === 'ArrowLeft' || key === 'ArrowRight') this.#select(this.#tabs[1 - i]);
       };
     }
-    this.#menu.onchange = () => this.#begin();
+    this.#menu.onchange = () => {
+      this.#chosen = this.#menu.value;
+      this.#begin();
+    };
     byID('address').onsubmit = event => {
       event.preventDefault();
       if (this.#menu.value) this.#load();
@@ -48,7 +61,7 @@ export class Side {
     frame.hidden = isWithheld;
     byID('spoiler').hidden = !isWithheld;
     const address = this.#cluster && !isWithheld ? `${this.#ripple}?${encodeURIComponent(this.#cluster)}` : '';
-    if (address !== this.#loaded) frame.src = address || 'about:blank';
+    if (address !== this.#loaded) load(frame, address);
     this.#loaded = address;
   }
 
@@ -86,8 +99,9 @@ export class Side {
     show(byID('application-note'), note);
     show(this.#menu, ...applications.map(({ target, label }) => make('option', { value: target }, label)));
     this.#menu.hidden = this.#frame.hidden = !applications.length;
-    if (applications.some(({ target }) => target === chosen)) this.#menu.value = chosen;
-    else this.#begin();
+    const kept = [chosen, this.#chosen].find(wanted => applications.some(({ target }) => target === wanted));
+    if (kept) this.#menu.value = kept;
+    if (kept !== chosen) this.#begin();
   }
 
   #begin() {
@@ -98,6 +112,6 @@ export class Side {
   #load() {
     const target = encodeURIComponent(this.#menu.value);
     const { pathname, search } = new URL(`http://application/${this.#path.value.trim().replace(/^\/+/, '')}`);
-    this.#frame.src = target ? this.#prefix + target + pathname + search : 'about:blank';
+    load(this.#frame, target && this.#prefix + target + pathname + search);
   }
 }

@@ -10,6 +10,8 @@ import { copyButton } from './record-account.js';
 import { showRecord } from './record.js';
 import { askForHelp, showReplies } from './replies.js';
 import { Side } from './side.js';
+import { Submission } from './submission.js';
+import { claimTab, clearTab } from './tab-storage.js';
 import { Terminals } from './terminals.js';
 import { setUpTransfer } from './transfer.js';
 import { pathIn } from './working-file.js';
@@ -51,6 +53,7 @@ class Room {
   screen = this.terminals.first;
   #editor = new Editor(() => this.terminals.focus(), assignment => this.#open(assignment));
   #checks = new Checks();
+  #submission = new Submission();
   #pane = new Pane(command => this.terminals.paste(command), () => {
     this.#checks.announce();
     this.terminals.focus();
@@ -259,7 +262,9 @@ class Room {
     const before = this.#view, { status } = view;
     this.#showClass(view);
     this.#view = view;
-    this.#editor.showAssignment(view.assignment, /** @type {RecordView} */ (view).recovery?.times ?? 0);
+    const { grades, recovery } = /** @type {RecordView} */ (view);
+    const restarts = grades?.find(g => g.assignment === view.assignment)?.restarts ?? 0;
+    this.#editor.showAssignment({ assignment: view.assignment, restarts, recoveries: recovery?.times ?? 0 });
     if (view.warning !== before?.warning) show(byID('warning'), sentence(view.warning));
     show(byID('watched'), view.watched ? 'Your teacher is watching your terminal' : '');
 
@@ -317,8 +322,7 @@ class Room {
     const open = assignments.filter(a => a.open || a.id === assignment);
     this.#menu.show(open.map(({ id, title }) => ({ id, title: title + (done[id] ? ' ✓' : '') })), assignment);
     document.title = `${this.#home.visible ? 'Course' : open.find(a => a.id === assignment)?.title} - kuberow`;
-    const time = new Date(submitted[assignment] * 1000);
-    show(byID('submitted'), submitted[assignment] ? `Submitted ${time.toLocaleTimeString()}` : '');
+    this.#submission.show(assignment, submitted[assignment] ?? 0);
     const fresh = before && open.find(a => a.id !== assignment &&
       !before.assignments.some(old => old.id === a.id && old.open));
     if (fresh?.open) {
@@ -337,7 +341,9 @@ class Room {
     if (action === 'solution' && noSolution) throw new Error(noSolution);
     if (action === 'solution' && counts && !confirm(SOLUTION)) return;
     byID('actions').ariaBusy = 'true';
-    await call(pathIn(this.#editor.assignment, 'action'), { action }).finally(() => byID('actions').ariaBusy = null);
+    const request = () => call(pathIn(this.#editor.assignment, 'action'), { action });
+    await (action === 'submit' ? this.#submission.send(request) : request())
+      .finally(() => byID('actions').ariaBusy = null);
     if (action !== 'check') return;
     this.#pane.makeRoom();
     this.#checks.announce(); // even if nothing has changed
@@ -347,6 +353,7 @@ class Room {
 async function enter() {
   const me = await call('me');
   const view = await call('view');
+  claimTab(me.ripple); // which differs between students, and is not their key
   byID('entrance').hidden = true;
   byID('room').hidden = false;
   Object.assign(window, { room: new Room(me, view) }); // for tests
@@ -354,6 +361,7 @@ async function enter() {
 
 /** @param {Error} error */
 function refuse(error) {
+  if (error.cause === 401) clearTab();
   byID('entrance').hidden = false;
   show(byID('refusal'), error.message === 'join the class first' ? '' : sentence(error));
   if (document.activeElement === document.body) byID('code').focus();

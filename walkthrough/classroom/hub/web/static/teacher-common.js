@@ -1,5 +1,5 @@
 // What the sections of the teacher's page share: the class as last loaded, tables, dialogs and downloads.
-import { byID, call, guarded, make, sentence, show } from './common.js';
+import { byID, call, guarded, make, perform, sentence, show } from './common.js';
 
 /**
  * @import { Progress } from './common.js'
@@ -131,7 +131,7 @@ export async function attempt(dialog, action) {
   show(alert);
   dialog.ariaBusy = 'true';
   try {
-    await action();
+    await perform(action);
   } catch (error) {
     show(alert, sentence(error));
     alert.scrollIntoView({ block: 'nearest' });

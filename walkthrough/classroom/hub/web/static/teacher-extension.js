@@ -10,7 +10,7 @@ import { graded, input, localTime, openForm, report, zoneOf } from './teacher-co
 
 /** @type {(s: Student, e: Extensions, zone: string) => string} */
 const describe = (s, e, zone) => [
-  e.general ? `${s.name} has ${plural(e.general, 'assignment')} extended until ${formatTime(e.until, zone)}.`
+  e.until ? `${s.name} has ${plural(e.general, 'assignment')} extended until ${formatTime(e.until, zone)}.`
     : `${s.name} has no extension for all assignments.`,
   e.own ? `${plural(e.own, 'separate extension')}, until ${formatTime(e.ownUntil, zone)} at the latest.` : '',
 ].join(' ').trim();
@@ -26,16 +26,16 @@ export async function extendAll(s) {
   input('all-until').value = localTime(before.until, timeZone);
   input('all-replace').checked = false;
   byID('all-own').hidden = !before.own;
-  byID('all-withdraw').hidden = !before.general && !before.own;
+  byID('all-withdraw').hidden = !before.until && !before.own;
   openForm('extending', `Extend all assignments of ${s.name}`, async submitter => {
     const until = submitter === byID('all-withdraw') ? '' : input('all-until').value;
     const replacesOwn = input('all-replace').checked;
-    if (!until && !before.general && !replacesOwn) {
+    if (!until && !before.until && !replacesOwn) {
       throw new Error('there are only separate extensions; select the box to withdraw them');
     }
     /** @type {Extensions} */
     const after = await call(path, { until, timeZone, replacesOwn });
-    const reason = until && !after.general ? `Nothing closes for ${s.name} before then. ` : '';
+    const reason = until && !after.general ? `Nothing closes for ${s.name} before then so far. ` : '';
     report(reason + describe(s, after, timeZone));
   });
 }

@@ -23,8 +23,9 @@ function showFeedback(a, f) {
     ...f.notes ?? [],
     f.record.gradedBy && `Last edited by ${f.record.gradedBy}`,
   ];
+  const counted = f.overridden || f.excused ? 0 : f.counted;
   const submissions = (f.submissions ?? []).map(one => make('li', {},
-    `${describeArrival(one, a.timeZone)}: ${formatScore(one)}${one.id === f.counted ? ' (counts)' : ''} `,
+    `${describeArrival(one, a.timeZone)}: ${formatScore(one)}${one.id === counted ? ' (counts)' : ''} `,
     historyLink(f.student, a.id, one.id)));
   const changes = (f.changes ?? []).map(c => make('li', {},
     `${formatTime(c.at, a.timeZone)}: ${formatScore(c.old)} → ${formatScore(c)}, by ${describeCause(c)}`));

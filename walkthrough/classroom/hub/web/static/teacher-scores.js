@@ -70,7 +70,25 @@ function weekColumn(group) {
     weeks.focus();
   };
   const title = make('button', { className: 'quiet', title: headingOf(group), onclick }, group.label);
-  return totalColumn(title, assignmentsOf(group));
+  const { heading, cell } = totalColumn(title, assignmentsOf(group));
+  return { heading, cell: s => [...cell(s), note(group.opensAt ? describeExport(s, assignmentsOf(group)) : '')] };
+}
+
+/**
+ * Returns a week's number in a gradebook, if that is not its total. That column has one maximum for everybody.
+ * @type {(s: Student, assignments: Scheduled[]) => string}
+ */
+function describeExport(s, assignments) {
+  let points = 0, maximum = 0, excused = 0;
+  for (const a of assignments) {
+    const g = gradeOf(s.id, a.id), worth = course.worth[a.id];
+    if (!worth) return '';
+    maximum += worth;
+    if (g?.excused) excused += worth;
+    else if (g?.maximum) points += g.points * worth / g.maximum;
+  }
+  if (!points || !excused && !assignments.some(a => a.optional)) return '';
+  return `exported as ${sum([points * maximum / (maximum - excused)])} of ${sum([maximum])}`;
 }
 
 /** @type {(a: Scheduled) => Column} */
@@ -89,8 +107,7 @@ function chosenGroup() {
 
 export function showScores() {
   const group = chosenGroup();
-  const counted = group ? assignmentsOf(group) : graded().filter(a => a.opensAt <= course.now ||
-    course.students.some(s => gradeOf(s.id, a.id)?.maximum));
+  const counted = group ? assignmentsOf(group) : graded().filter(a => a.opensAt <= course.now);
   /** @type {Column[]} */
   const columns = [
     { heading: ['Name'], cell: s => [s.name] },
@@ -100,7 +117,7 @@ export function showScores() {
   ];
   show(byID('scores-help'),
     group ? 'Select a score to see its feedback, or to override, excuse or extend it.'
-      : 'Select a heading to see its scores.');
+      : 'Select a heading to see its scores. Total covers the assignments that have opened.');
   show(byID('columns'), make('tr', {}, ...columns.map(column => make('th', {}, ...column.heading))));
   showRows(byID('scores'), course.students.toSorted(byName).map(s => [s.id, columns.map(column => column.cell(s))]));
 }
