@@ -105,7 +105,7 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 		class, err = l.GradeWith(c.Context(), args[1], grading)
 	}
 	if c.Context().Err() != nil {
-		return errors.New("grading was interrupted, and no scores were written; run the command again")
+		return errors.New("grading was interrupted, and no scores were written; run the command again to continue")
 	}
 	if o.gradescope && errors.Is(err, lab.ErrNoSubmissions) { // the student's mistake, which results.json explains
 		c.PrintErrln(err)
@@ -193,9 +193,9 @@ func (o *gradeOptions) grading(c *cobra.Command, l *lab.Lab, submissions string)
 
 // parseDeadline reads a time without a zone as local. A time without seconds includes its whole minute.
 func parseDeadline(text string) (time.Time, error) {
-	for layout, rest := range map[string]time.Duration{"2006-01-02T15:04": 59 * time.Second, "2006-01-02T15:04:05": 0} {
-		for _, zone := range []string{"", "Z07:00"} {
-			if at, err := time.ParseInLocation(layout+zone, strings.Replace(text, " ", "T", 1), time.Local); err == nil {
+	for layout, rest := range map[string]time.Duration{"2006-01-02 15:04": 59 * time.Second, "2006-01-02 15:04:05": 0} {
+		for _, zone := range []string{"", "Z07:00", " Z07:00"} {
+			if at, err := time.ParseInLocation(layout+zone, strings.Replace(text, "T", " ", 1), time.Local); err == nil {
 				return at.Add(rest), nil
 			}
 		}

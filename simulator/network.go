@@ -30,7 +30,7 @@ var _ netmodel.Runtime = (*Runtime)(nil)
 func (r *Runtime) AttachNetwork(host netmodel.Host) {
 	config := network.Config{
 		Model: host.Model, Pods: r.ips, API: r.config.API, Kubelet: r.kubeletListener, Hints: r.config.Hints,
-		OnProxiedError: r.config.Guessed,
+		OnFailure: r.config.Guessed,
 	}
 	if r.config.Turn != nil {
 		config.Outside = r.queueCall

@@ -46,6 +46,8 @@ const (
 	Connected
 	// FailedConnection is a container that could not connect to Port of What, or could not look up that name.
 	FailedConnection
+	// DroppedAtClosedPort is a pod whose connection a policy dropped, although nothing listens on that Port.
+	DroppedAtClosedPort
 )
 
 // A Guess is a result that the real container might not have had. What a Description states is

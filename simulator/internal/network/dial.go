@@ -114,6 +114,12 @@ func (n *Network) connect(m *netmodel.Model, from netmodel.Peer, to netip.AddrPo
 	var l *Listener
 	switch {
 	case !m.Allows(netmodel.Flow{From: from, To: n.peer(m, addr), Protocol: netmodel.TCP, Port: port}):
+		isClosed := n.hosts[addr] != nil && n.listenerAt(addr, to, n.hosts[addr]) == nil
+		if report := n.config.OnFailure; report != nil && isClosed && from.Pod != nil {
+			report(imagemodel.Guess{
+				Kind: imagemodel.DroppedAtClosedPort, Namespace: from.Pod.Namespace, Pod: from.Pod.Name, Port: port,
+			})
+		}
 		return nil, kernel.ErrTimeout
 	case proxied && entry.Secure:
 		l = n.secureIngress

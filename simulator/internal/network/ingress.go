@@ -35,7 +35,7 @@ func (n *Network) serveIngress(r *Request) Response {
 		Method: r.Method, Host: r.Host, URL: r.URL, Header: textproto.MIMEHeader(r.Header),
 	}, n.kernel.Now())
 	failed := func(status int, format string, args ...any) {
-		if report := n.config.OnProxiedError; report != nil && status >= http.StatusBadRequest {
+		if report := n.config.OnFailure; report != nil && status >= http.StatusBadRequest {
 			what := fmt.Sprintf("It got %d, because ", status) + fmt.Sprintf(format, args...) + "."
 			report(imagemodel.Guess{Kind: imagemodel.ProxiedError, Path: r.Host + r.URL.Path, What: what})
 		}

@@ -33,8 +33,8 @@ var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 type Config struct {
 	// Model returns the current model. It is called inside the kernel, and only when there is traffic.
 	Model func() *netmodel.Model
-	// OnProxiedError is told why a request to an Ingress or a Gateway failed. It may be nil, and must not block.
-	OnProxiedError func(imagemodel.Guess)
+	// OnFailure is told why a request to a proxy or a connection failed. It may be nil, and must not block.
+	OnFailure func(imagemodel.Guess)
 	// Pods is the range of pod addresses.
 	Pods netip.Prefix
 	// API serves the Service default/kubernetes. It is called outside the kernel, and must authenticate requests.

@@ -79,7 +79,7 @@ func (l *Lab) GradeWith(ctx context.Context, path string, g Grading) (*Class, er
 	for _, u := range uploads {
 		expected.Handins = append(expected.Handins, Handin{Student: studentOf(u.source), File: u.source, digest: u.digest})
 	}
-	if err := cmp.Or(g.Decisions.checkDays(&expected, g.LatePenalty), l.checkDecisions(&expected, g.Decisions)); err != nil {
+	if err := cmp.Or(g.Decisions.checkDays(new(Class), g.LatePenalty), l.checkDecisions(&expected, g.Decisions)); err != nil {
 		return nil, err
 	}
 	verdicts, err := l.gradeAll(ctx, dir, uploads, g)

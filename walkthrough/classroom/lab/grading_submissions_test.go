@@ -46,7 +46,7 @@ func TestGradingOfDamagedSubmissions(t *testing.T) {
 		must(t, os.WriteFile(job.Handin, []byte(c.file), 0o600))
 		expectText(t, c.name, job.run(t.Context(), new(verdict)), c.want)
 	}
-	_, err := FromRubric(submission.Rubric{}).gradeAll(t.Context(), t.TempDir(), nil, 0, nil)
+	_, err := FromRubric(submission.Rubric{}).gradeAll(t.Context(), t.TempDir(), nil, Grading{})
 	must(t, err) // a lesson needs no grade.sql
 }
 

@@ -44,10 +44,13 @@ func (d *Decisions) checkDays(c *Class, penalty float64) error {
 	for _, row := range d.rows {
 		days, _ := parseNumber(row.points)
 		differs := func(h Handin) bool { return row.isAbout(&h) && d.daysLate(&h) != days }
+		hasFile := func(h Handin) bool { return cellKey(row.file) == cellKey(h.File) }
 		switch {
 		case !row.isDaysLate() || row.points == "":
 		case days > 0 && penalty == 0:
 			mistakes = append(mistakes, d.mistakeIn(row, errors.New("days late need --late-penalty, in percent for each day")))
+		case names[cellKey(row.student)] == 0 && slices.ContainsFunc(c.Handins, hasFile):
+			mistakes = append(mistakes, d.mistakeIn(row, fmt.Errorf("its file is not that of %q", said(row.student))))
 		case slices.ContainsFunc(c.Handins, differs):
 			mistakes = append(mistakes, d.mistakeIn(row, fmt.Errorf("an earlier row has other days for %s", said(row.student))))
 		}

@@ -67,6 +67,9 @@ func (l *Lab) answerFiles(lines []string) (map[string][]byte, error) {
 			return nil, fmt.Errorf("expected edit FILE OLD NEW, not %q", line)
 		}
 		name := words[1]
+		if files[name] == nil {
+			return nil, fmt.Errorf("the lab has no file %q; its hidden folders are not read", dir+name)
+		}
 		if !bytes.Contains(files[name], []byte(words[2])) {
 			return nil, fmt.Errorf("%q does not contain %q", dir+name, words[2])
 		}

@@ -20,9 +20,15 @@ const lastRunningSQL = `
 // traceLastStep explains the connection that made a command fail, while the cluster is still in that state.
 func (t *planTrial) traceLastStep(ctx context.Context, d *play.Desk) error {
 	step := &t.steps[len(t.steps)-1]
-	g, found := failedConnection(t.guesses.during(len(t.steps) - 1))
+	guesses := t.guesses.during(len(t.steps) - 1)
+	g, found := failedConnection(guesses)
 	if step.Status == 0 || !found {
 		return nil
+	}
+	for _, other := range guesses {
+		if other.Kind == imagemodel.DroppedAtClosedPort && isSamePod(g, other) {
+			step.closedPort = other.Port
+		}
 	}
 	var revision int64
 	key := "/registry/pods/" + g.Namespace + "/" + g.Pod
@@ -54,9 +60,9 @@ func failedConnection(guesses []imagemodel.Guess) (imagemodel.Guess, bool) {
 	return imagemodel.Guess{}, false
 }
 
-// isBlocked also holds if a policy drops the lookup of the name.
+// isBlocked also holds if a policy drops the lookup of the name. A port without a server shows nothing about a policy.
 func (s StepResult) isBlocked() bool {
-	return s.trace.Fault == trace.PolicyFault || s.trace.Fault == trace.DNSBlocked
+	return s.trace.Fault == trace.PolicyFault && s.closedPort == 0 || s.trace.Fault == trace.DNSBlocked
 }
 
 func (s StepResult) traceLines() (lines []criteria.Line) {
@@ -67,6 +73,9 @@ func (s StepResult) traceLines() (lines []criteria.Line) {
 	}
 	if s.trace.Cause != "" {
 		lines = append(lines, criteria.Line{Text: excerpt("Likely cause: " + s.trace.Cause)})
+	}
+	if s.closedPort != 0 {
+		lines = append(lines, criteria.Line{Text: fmt.Sprintf("Nothing listens on the pod's port %d.", s.closedPort)})
 	}
 	return lines
 }

@@ -182,7 +182,7 @@ func TestManifestClusterOpens(t *testing.T) {
 		}
 		return nil
 	}
-	must(t, mustOpen(t, queryLab).InspectManifests(t.Context(), manifestLab+"/answers/plain", inspect))
+	must(t, mustOpen(t, queryLab).InspectManifests(t.Context(), manifestLab+"/answers/plain", "", inspect))
 }
 
 func TestStepsDoNotWait(t *testing.T) {

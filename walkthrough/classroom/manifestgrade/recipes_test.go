@@ -13,8 +13,9 @@ import (
 func manualsLab(t *testing.T) *lab.Lab {
 	page, err := os.ReadFile("../../../docs/grading-manifests.md")
 	must(t, err)
+	text := regexp.MustCompile(`(?s)\n## Parts\n.*?\n## Reading`).ReplaceAllString(string(page), "") // these are other labs
 	blocks := map[string]string{}
-	for _, m := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
+	for _, m := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(text, -1) {
 		blocks[m[1]] += m[2]
 	}
 	return labOf(t, blocks["text"], blocks["yaml"], "")
@@ -34,6 +35,10 @@ const recipeManifests = `
 ---
 {apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: reader, namespace: shop},
   subjects: [{kind: ServiceAccount, name: reader}], roleRef: {kind: ClusterRole, name: view}}
+---
+{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: friends, namespace: shop}, spec: {
+  podSelector: {}, ingress: [{from: [{namespaceSelector: {},
+    podSelector: {matchExpressions: [{key: run, operator: NotIn, values: [stranger]}]}}]}]}}
 `
 
 const hostPathVolume = `
@@ -45,27 +50,32 @@ func TestRecipesOfTheManual(t *testing.T) {
 		"volumes:", "volumes:\n        - {name: data, persistentVolumeClaim: {claimName: data}}",
 		"volumeMounts:", "envFrom: [{secretRef: {name: login}}]\n          volumeMounts:\n"+
 			"            - {name: data, mountPath: /data}") + recipeManifests
-	with := func(edits ...string) tree { return tree{"app.yaml": strings.NewReplacer(edits...).Replace(right)} }
+	with := func(edits ...string) tree {
+		edit := strings.NewReplacer(edits...).Replace
+		return tree{"app.yaml": edit(right), "Dockerfile": edit("# The shop\r\nfrom nginx\r\n")}
+	}
 	imperative := with("kind: RoleBinding", "kind: Unknown", "kind: Ingress", "kind: Unknown")
 	imperative["Makefile"] = "up:\n\tkubectl create rolebinding r --clusterrole=view --serviceaccount=shop:reader\n" +
 		"\tkubectl create ingress front --rule='shop.example.com/*=web:8080'\n"
-	// The criteria are the Service, the Deployment, the Ingress, the Secret, the storage and the permission.
+	// The criteria are the Service, the Deployment, the Ingress, the Secret, the storage, the permission,
+	// the free name and its port, the policy, the map and the file.
 	expectGrades(t, manualsLab(t), map[string]gradeCase{
-		"right":       {with(), "++++++", ""},
-		"placeholder": {with("nginx:1.27", "ada/shop:1"), "-?+-?+++", "placeholder for ada/shop:1"},
+		"right":       {with(), "+++++++++++", ""},
+		"placeholder": {with("nginx:1.27", "ada/shop:1"), "-?+-?++++-?+?++", "placeholder for ada/shop:1"},
 		"a fault for each recipe": {with(
 			"replicas: 2", "replicas: 1", "host: shop", "host: www", "dHVsaXA=", "dHVsaXAK",
 			"persistentVolumeClaim: {claimName: data}", "emptyDir: {}", "name: view", "name: cluster-admin",
-		), "+-----", ""},
+			"values: [stranger]", "values: [nobody]", "from nginx", "FROM httpd",
+		), "+-----++-+-", ""},
 		"hostPath": {with(
 			"spec: {accessModes: [ReadWriteOnce],", "spec: {storageClassName: manual, accessModes: [ReadWriteOnce],",
 			"\n{apiVersion: v1, kind: Secret,", hostPathVolume+"\n---\n{apiVersion: v1, kind: Secret,",
-		), "++++++", ""},
+		), "+++++++++++", ""},
 		"secretKeyRef": {with("envFrom: [{secretRef: {name: login}}]",
-			"env: [{name: PASSWORD, valueFrom: {secretKeyRef: {name: login, key: PASSWORD}}}]"), "++++++", ""},
+			"env: [{name: PASSWORD, valueFrom: {secretKeyRef: {name: login, key: PASSWORD}}}]"), "+++++++++++", ""},
 		"literal password": {
-			with("envFrom: [{secretRef: {name: login}}]", "env: [{name: PASSWORD, value: tulip}]"), "+++-++", "",
+			with("envFrom: [{secretRef: {name: login}}]", "env: [{name: PASSWORD, value: tulip}]"), "+++-+++++++", "",
 		},
-		"commands": {imperative, "++-++-", "skipped: Makefile"},
+		"commands": {imperative, "++-++-+++++", "skipped: Makefile"},
 	})
 }

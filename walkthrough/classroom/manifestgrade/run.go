@@ -99,7 +99,7 @@ func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult)
 		case s.Status == 0 && mustFail:
 			problem = "succeeded, but should fail"
 		case isLast && c.Blocked && !s.isBlocked():
-			problem = "failed, but not because a NetworkPolicy drops the connection"
+			problem = "failed, but not just because a NetworkPolicy drops the connection"
 		case isLast:
 			problem = t.session.Output(c).Problem(output)
 		}

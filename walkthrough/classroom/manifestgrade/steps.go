@@ -30,10 +30,11 @@ type StepResult struct {
 	Output        string
 	RawOutput     string `db:"raw_output" json:"-"`
 
-	run       string       // the command as lab.yaml has it
-	quoted    string       // Command, as one would type it
-	criterion string       // the name of the one whose command it is
-	trace     trace.Result // of its last connection, if that and the command failed
+	run        string       // the command as lab.yaml has it
+	quoted     string       // Command, as one would type it
+	criterion  string       // the name of the one whose command it is
+	trace      trace.Result // of its last connection, if that and the command failed
+	closedPort uint16       // to which a policy dropped that connection, if nothing listens there
 }
 
 // StepsTable creates lab_steps. It runs after the cluster has stopped, so nothing in a submission can write to it.

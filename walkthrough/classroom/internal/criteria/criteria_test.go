@@ -54,7 +54,7 @@ func TestMistakesAreRejectedWithTheirLine(t *testing.T) {
 		"run:\n      - kubectl get pods\n      - kubectl get pods | wc":     "6: run: no pipes",
 		"run:\n      - wget --header Host: shop":                            "5: a command must be text",
 		"run: []":                                                           "4: a command must be text",
-		"output: a\n    expect: {kind: Pod}":                                `2: "a" has output or fails`,
+		"output: a\n    expect: {kind: Pod}":                                `2: "a" has output, fails`,
 		"hint: a":                                                           `2: "a" needs expect or run`,
 		"expects: {kind: Pod}":                                              `4: unknown field "expects"`,
 		"run: a\n  - {name: a, points: 1, run: a}":                          `5: two criteria are named "a"`,

@@ -96,7 +96,7 @@ func TestDigestFollowsTheWork(t *testing.T) {
 		for _, from := range packedAndUnpacked(t, files) {
 			d, err := One(from).Digest(t.Context(), folder, t.TempDir())
 			must(t, err)
-			digests = append(digests, d)
+			digests = append(digests, d.Work)
 		}
 		if digests[0] != digests[1] {
 			t.Errorf("with %d edits, the zip file has another digest than its folder", len(edits))

@@ -91,7 +91,7 @@ func (h Helm) run(ctx context.Context, home string, args ...string) ([]byte, err
 		return nil, context.Cause(ctx)
 	case hasExited && exit.ExitCode() == 1:
 		message, _, _ = strings.Cut(message, "\n\nUse --debug")
-		return nil, chartError(strings.TrimPrefix(message, "Error: "))
+		return nil, chartError(strings.Join(strings.Fields(strings.TrimPrefix(message, "Error: ")), " "))
 	case err != nil:
 		first, _, _ := strings.Cut(message, "\n")
 		return nil, fmt.Errorf("helm failed (%w), perhaps at its limit of %d MiB: %s", err, helmMemoryKiB>>10, first)
