@@ -95,6 +95,9 @@ func (a *Attempt) back(ctx context.Context) (*Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := restoreFiles(a.Desk.Dir(), b.Desk.Dir()); err != nil {
+		return nil, errors.Join(err, b.leave(io.Discard))
+	}
 	b.step, b.hints, b.sawSolution = a.step, a.hints, a.sawSolution
 	if err := b.exercise(ctx); err != nil {
 		return nil, errors.Join(err, b.leave(io.Discard))
@@ -191,9 +194,10 @@ func (a *Attempt) exercise(ctx context.Context) (err error) {
 	if _, _, err := a.lastWrite(ctx); err != nil {
 		return err
 	}
+	saveErr := saveFiles(a.Desk.Dir())
 	facts, err := a.ask(ctx)
 	copy(a.facts, facts)
-	return err
+	return errors.Join(saveErr, err)
 }
 
 const checkerFailed = "The checker failed"
