@@ -33,7 +33,14 @@ func (a *Attempt) advance(ctx context.Context, words []string, failed bool) (str
 	intended := failed == mustFail || a.Version < 2 && !a.strayed || a.repeating()
 	if !same || !intended {
 		a.strayed = a.strayed || wrote
-		return a.stay(same, failed, wrote), nil
+		if !wrote {
+			origin = 0
+		}
+		notice, err := a.replaceDeleted(ctx, origin, same && failed)
+		if notice != "" {
+			return a.on.Markdown(notice) + a.toContinue(), err
+		}
+		return a.stay(same, failed, wrote), err
 	}
 	if a.typed++; a.typed < len(a.steps[a.step].commands) {
 		return a.prose(a.command().text) + a.toType(), nil
@@ -43,19 +50,24 @@ func (a *Attempt) advance(ctx context.Context, words []string, failed bool) (str
 	return a.tell(ctx)
 }
 
+const offerReset = " `kuberow lesson reset` starts the lesson over."
+
 // stay explains why the lesson has not advanced.
 func (a *Attempt) stay(same, failed, wrote bool) string {
-	const reset = " `kuberow lesson reset` starts the lesson over."
 	var reason string
 	switch {
 	case same && failed:
-		reason = "That command failed, so the lesson stays on this step. Fix the cause and try again." + reset
+		reason = "That command failed, so the lesson stays on this step. Fix the cause and try again." + offerReset
 	case same:
-		reason = "That command was meant to fail, so the cluster is not in the state that this step needs." + reset
+		reason = "That command was meant to fail, so the cluster is not in the state that this step needs." + offerReset
 	case wrote:
-		reason = "That changed the cluster, but not in the way that this step needs." + reset
+		reason = "That changed the cluster, but not in the way that this step needs." + offerReset
 	}
-	return a.on.Markdown(reason) + "To continue, run this command:\n\n" + a.on.Paint(screen.Typed, a.awaited()) + "\n\n"
+	return a.on.Markdown(reason) + a.toContinue()
+}
+
+func (a *Attempt) toContinue() string {
+	return "To continue, run this command:\n\n" + a.on.Paint(screen.Typed, a.awaited()) + "\n\n"
 }
 
 // sameCommand ignores aliases, the order of flags and other differences in spelling.
