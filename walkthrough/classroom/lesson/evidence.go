@@ -21,7 +21,11 @@ func describeExit(output string, status int) string {
 	if status == 0 && strings.Contains(output, "\n") { // no line of a success is the reason
 		return "the check's command succeeded, but must fail"
 	}
-	return "the check got: " + screen.Plain(output[strings.LastIndex(output, "\n")+1:])
+	last := screen.Plain(output[strings.LastIndex(output, "\n")+1:])
+	if cause, traced := strings.CutPrefix(last, "Likely cause: "); traced { // kuberow trace has explained the failure
+		return "most likely, " + cause
+	}
+	return "the check got: " + last
 }
 
 // describeOutput quotes the first lines of output that did not match. It shows whitespace only if that is the mistake.

@@ -87,6 +87,8 @@ var corrections = map[string]string{
 	"fccaacdcbfc31f35008392c836157a38": "9143fc41ef304f2728280e96dd8b6fe0", // 49 rejects a pod that evaded admission
 	"0c21ffe7e50f04b5b827a99b030d3e3f": "d6c34ff174d8b6031cb58ef33ed04d1a", // 54 checks that the cleanup came first
 	"c1ff2d1a7ce8aa50ac75451226838482": "21b8438a8f82222e3816a96c2f0ffe12", // 12 deletes with DELETE
+	"2432a4daba3a6cc3be3bf00b05381d42": "58f84c49b0a0ec4e15512690f3409480", // 2 notices a deletion, and another's pod
+	"40d7c30ed48ddbe6229549986c7519b5": "d5d797029430190b49ca5eea2462b00f", // 31 rejects listing Secrets
 }
 
 // notRegraded precedes the conditions that a correction has appended to a check's query. The grader does not repeat

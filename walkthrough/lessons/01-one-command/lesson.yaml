@@ -14,7 +14,7 @@ checks:
       - In `kubectl create deployment web`, which word was the kind, and which was the name?
       - "`kubectl create --help` lists the kinds. Look for one that only stores data."
 
-  - fact: you created it, and no controller reacted
+  - fact: you created it, and no controller reacted or will react
     sql: |
       SELECT object FROM history AS mine
       WHERE object LIKE '%/heron' AND change = 'created' AND cause_revision IS NULL
@@ -36,11 +36,11 @@ solve:
 
 wrong:
   - type: kubectl create cronjob heron --image=busybox --schedule=@yearly
-    red: you created it, and no controller reacted
+    red: you created it, and no controller reacted or will react
   - type: kubectl create deployment heron --image=nginx --replicas=0
-    red: you created it, and no controller reacted
+    red: you created it, and no controller reacted or will react
   - type: kubectl create service clusterip heron --tcp=80
-    red: you created it, and no controller reacted
+    red: you created it, and no controller reacted or will react
 
 debrief: >-
   The API server only stores objects, and controllers do everything else. No controller had work to do for your object,

@@ -25,6 +25,8 @@ checks:
       SELECT name FROM why JOIN pods USING (namespace, name)
       WHERE resource = 'pods' AND step = 0 AND agent = 'replicaset-controller'
         AND status = 'Running' AND key NOT IN (SELECT key FROM owner)
+      -- Not regraded:
+      AND name GLOB 'web-*'
     sees: |
       SELECT 'you created ' || name || ' yourself' FROM why
       WHERE resource = 'pods' AND step = 0 AND agent <> 'replicaset-controller'
@@ -42,9 +44,9 @@ checks:
 
   - fact: the Deployment web was never deleted
     sql: |
-      SELECT object FROM history
-      WHERE object = 'deployments/default/web' AND change = 'created'
-      GROUP BY object HAVING count(*) = 1
+      SELECT 1 WHERE 1 >= (SELECT count(*) FROM history WHERE object = 'deployments/default/web' AND change = 'created')
+      -- Not regraded:
+      AND NOT EXISTS (SELECT * FROM history WHERE object = 'deployments/default/web' AND change = 'deleted')
     sees: |
       SELECT 'it was deleted at revision ' || min(revision) FROM history
       WHERE object = 'deployments/default/web' AND change = 'deleted'

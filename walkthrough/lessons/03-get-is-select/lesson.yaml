@@ -17,7 +17,7 @@ setup:
 
 # first is each shop's original version, so changing its city does not count as deleting it.
 checks:
-  - fact: the other shops are unchanged
+  - fact: the other shops exist, and their data is unchanged
     sql: |
       WITH first AS (SELECT key, value, min(id) FROM kv WHERE key LIKE '/registry/configmaps/default/shop-%' GROUP BY key),
         now AS (SELECT live.key, value FROM live JOIN kv USING (id))
@@ -57,7 +57,7 @@ solve:
 wrong:
   # Also matches the street.
   - type: kuberow sql "DELETE FROM configmaps WHERE name IN (SELECT name FROM live JOIN kv USING (id) WHERE value LIKE '%Lima%')"
-    red: the other shops are unchanged
+    red: the other shops exist, and their data is unchanged
   # Changes the shops instead of deleting them.
   - type: >
       kuberow sql "INSERT INTO proposal (key, patch) SELECT live.key, json_object('data', json_object('city', 'closed'))

@@ -18,7 +18,7 @@ setup:
   - kubectl set selector service heron app=heron,stage=prod
 
 checks:
-  - fact: both pods of the Deployment receive traffic
+  - fact: both pods of the Deployment receive traffic, and so would replacements
     sql: |
       WITH reached AS (
         SELECT DISTINCT json_extract(e.value, '$.targetRef.name') AS name
@@ -80,7 +80,7 @@ solve:
 wrong:
   # The replacements of these pods would have the old label.
   - type: kubectl label pod -l stage=production stage=prod --overwrite
-    red: both pods of the Deployment receive traffic
+    red: both pods of the Deployment receive traffic, and so would replacements
   - type: kubectl set selector service heron app=heron
     red: heron-test is running, but receives no traffic
   - type: |

@@ -20,7 +20,7 @@ setup:
     echo "waiting for work on $QUEUE"; trap exit TERM; sleep infinity & wait'
 
 checks:
-  - fact: heron is ready, and runs nginx:1.29
+  - fact: heron has 1 of 1 replicas ready, and runs nginx:1.29
     sql: |
       SELECT name FROM deployments WHERE name = 'heron' AND ready = '1/1'
         AND images IN ('nginx:1.29', 'docker.io/nginx:1.29', 'docker.io/library/nginx:1.29')
@@ -29,14 +29,14 @@ checks:
       - "`kubectl describe pod -l app=heron` ends with the events. Which image is the kubelet trying to pull?"
       - See `kubectl set image --help`. The container is named `nginx`.
 
-  - fact: otter is ready
+  - fact: otter has 1 of 1 replicas ready
     sql: SELECT name FROM deployments WHERE name = 'otter' AND ready = '1/1'
     sees: SELECT 'its pod has the status ' || status FROM pods WHERE name LIKE 'otter-%'
     hints:
       - Compare Requests in `kubectl describe deployment otter` with Allocatable in `kubectl describe node node-1`.
       - See `kubectl set resources --help`.
 
-  - fact: raven is ready, and has its setting
+  - fact: raven has 1 of 1 replicas ready, and has its setting
     sql: SELECT name FROM deployments WHERE name = 'raven' AND ready = '1/1'
     # A crashing container can be ready for an instant.
     run: kubectl exec deployment/raven -- sh -c 'test -n "$QUEUE"'
@@ -88,7 +88,7 @@ wrong:
       kubectl set resources deployment otter --requests=cpu=2
       kubectl set env deployment raven QUEUE=orders
       kubectl rollout status deployment
-    red: heron is ready, and runs nginx:1.29
+    red: heron has 1 of 1 replicas ready, and runs nginx:1.29
   - type: |
       kubectl set image deployment heron nginx=nginx:1.29
       kubectl set resources deployment otter --requests=cpu=0

@@ -13,7 +13,7 @@ setup:
     kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'
 
 checks:
-  - fact: all 4 pods of heron run nginx:1.29
+  - fact: all 4 pods of heron run nginx:1.29, and are ready
     sql: |
       SELECT name FROM deployments
       WHERE name = 'heron' AND ready = '4/4' AND uptodate = 4 AND images LIKE '%nginx:1.29'
@@ -94,7 +94,7 @@ wrong:
   - type: |
       kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":0}}}}'
       kubectl set image deployment heron nginx=nginx:1.29-typo
-    red: all 4 pods of heron run nginx:1.29
+    red: all 4 pods of heron run nginx:1.29, and are ready
 
 debrief: >-
   To lose no capacity in a rollout, start each new pod before an old one stops. The price is spare room: the cluster

@@ -26,7 +26,7 @@ checks:
       - Change only those two keys, with `kubectl edit` or `kubectl patch`.
 
   # Every version since Carla's price was last introduced must have both of Ben's changes.
-  - fact: Ben's changes were never undone
+  - fact: neither adding Carla's price nor a later write undid Ben's changes
     sql: |
       SELECT 'held' WHERE NOT EXISTS (
         SELECT * FROM kv WHERE key = '/registry/configmaps/default/drinks'
@@ -60,20 +60,20 @@ solve:
 
 wrong:
   - type: kubectl replace -f carla.yaml
-    red: Ben's changes were never undone
+    red: neither adding Carla's price nor a later write undid Ben's changes
   # The file also contains the stale price of tea.
   - type: kubectl patch configmap drinks --patch-file carla.yaml
-    red: Ben's changes were never undone
+    red: neither adding Carla's price nor a later write undid Ben's changes
   # The result is right, but tea briefly had its old price.
   - type: |
       kubectl apply -f carla.yaml
       kubectl patch configmap drinks -p '{"data":{"tea":"3"}}'
-    red: Ben's changes were never undone
+    red: neither adding Carla's price nor a later write undid Ben's changes
   # The result is right, but the object was briefly missing.
   - type: |
       kubectl delete configmap drinks
       kubectl create configmap drinks --from-literal=tea=3 --from-literal=water=0 --from-literal=milk=1 --from-literal=juice=5 --from-literal=coffee=3
-    red: Ben's changes were never undone
+    red: neither adding Carla's price nor a later write undid Ben's changes
   - type: |
       kubectl patch configmap drinks -p '{"data":{"coffee":"3"}}'
     red: drinks has both of Carla's changes

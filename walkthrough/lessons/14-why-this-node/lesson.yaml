@@ -50,7 +50,7 @@ checks:
         explain pod.spec.topologySpreadConstraints` lists its fields.
       - If a pod stays Pending, read its events. A rule can't make room on `node-1`, but a smaller CPU request can.
 
-  - fact: otter has a ready pod
+  - fact: otter has 1 of 1 replicas ready
     sql: SELECT name FROM deployments WHERE name = 'otter' AND ready = '1/1'
     sees: SELECT 'its pod has the status ' || status FROM pods WHERE name LIKE 'otter-%'
     hints:
@@ -128,7 +128,7 @@ wrong:
             containers:'
       kubectl apply -f heron.yaml
       kubectl scale deployment otter --replicas=1
-    red: otter has a ready pod
+    red: otter has 1 of 1 replicas ready
   - type: |
       kubectl delete deployment otter
       edit heron.yaml '      containers:' '      topologySpreadConstraints:

@@ -42,7 +42,7 @@ checks:
       - See `kubectl create role --help`, and `--serviceaccount` in `kubectl create rolebinding --help`.
 
   # excess covers grants to the account and its groups, except the built-in ones. get and watch add nothing to list.
-  - fact: the service account is granted nothing else
+  - fact: the service account is granted nothing but reading pods in default
     sql: |
       WITH bound(namespace, kind, role) AS (
         SELECT live.namespace, kv.value ->> '$.roleRef.kind', kv.value ->> '$.roleRef.name'
@@ -141,7 +141,7 @@ wrong:
               volumeMounts:'
       kubectl apply -f monitor.yaml
       kubectl rollout status deployment monitor
-    red: the service account is granted nothing else
+    red: the service account is granted nothing but reading pods in default
   - type: |
       kubectl create serviceaccount monitor
       kubectl create role read-pods --verb=get --resource=pods

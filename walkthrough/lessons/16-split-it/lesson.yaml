@@ -30,7 +30,7 @@ checks:
       - The leader may have changed. After partitioning, `kuberow raft status` shows which member is isolated.
       - Use `kubectl create`. Most other commands read first, and so fail before they write.
 
-  - fact: lost has the index and term of that entry
+  - fact: lost has the index and term of an overwritten entry (heron's, if it has one)
     sql: |
       SELECT idx FROM live JOIN kv USING (id) JOIN raft_overwritten AS gone
       WHERE live.key = '/registry/configmaps/default/lost'
@@ -67,7 +67,7 @@ wrong:
       kubectl create configmap heron --kubeconfig .kuberow/ISOLATED/kubeconfig
       kuberow raft heal
       kubectl create configmap lost --from-literal=index=INDEX --from-literal=term=LATER
-    red: lost has the index and term of that entry
+    red: lost has the index and term of an overwritten entry (heron's, if it has one)
   # heron reaches a quorum.
   - type: |
       kuberow raft partition leader

@@ -20,7 +20,7 @@ checks:
         Compare the two overlays. Paths are relative to the overlay's folder. An entry in `images` names an image,
         not a container, and is ignored if nothing matches.
 
-  - fact: the overlay produces that Deployment
+  - fact: the overlay produces that Deployment, and web exists in production
     sql: SELECT 1 FROM deployments WHERE namespace = 'production' AND name = 'web'
     run: kubectl kustomize production
     output: '(?s)\n  namespace: production\n.*\n  replicas: 3\n.*image: (\S+/)?nginx:1\.27\n'
@@ -71,7 +71,7 @@ wrong:
       edit production/kustomization.yaml 'name: server' 'name: nginx'
       kubectl apply -k production
       kubectl scale -n production deployment/web --replicas=3
-    red: the overlay produces that Deployment
+    red: the overlay produces that Deployment, and web exists in production
   - type: |
       edit production/kustomization.yaml '- base' '- ../base'
       edit base/deployment.yaml 'replicas: 1' 'replicas: 3'

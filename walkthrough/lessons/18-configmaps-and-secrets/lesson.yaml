@@ -21,7 +21,7 @@ checks:
       - Keys are case-sensitive. `kubectl describe configmap/heron secret/heron` lists them.
 
   # The queries accept a reference in env or envFrom, and reject a copy of the value.
-  - fact: REGION comes from the ConfigMap
+  - fact: the pod gets REGION from the ConfigMap, and the Deployment has no copy
     sql: |
       SELECT 1 FROM live JOIN kv USING (id), json_tree(kv.value, '$.spec') AS ref
       WHERE live.key = '/registry/deployments/default/heron'
@@ -38,7 +38,7 @@ checks:
       - What does `printenv REGION` print in the container, and where does the manifest get that value?
       - Refer to a key that the ConfigMap has. An optional reference to a missing key leaves the variable unset.
 
-  - fact: PASSWORD comes from the Secret
+  - fact: the pod gets PASSWORD from the Secret, and the Deployment has no copy
     sql: |
       SELECT 1 FROM live JOIN kv USING (id), json_tree(kv.value, '$.spec') AS ref
       WHERE live.key = '/registry/deployments/default/heron'
@@ -73,12 +73,12 @@ wrong:
       edit heron.yaml 'key: region' 'key: REGION'
       edit heron.yaml changeme marigold
       kubectl apply -f heron.yaml
-    red: PASSWORD comes from the Secret
+    red: the pod gets PASSWORD from the Secret, and the Deployment has no copy
   - type: |
       edit heron.yaml 'key: region' 'key: region, optional: true'
       edit heron.yaml 'value: changeme' 'valueFrom: {secretKeyRef: {name: heron, key: PASSWORD}}'
       kubectl apply -f heron.yaml
-    red: REGION comes from the ConfigMap
+    red: the pod gets REGION from the ConfigMap, and the Deployment has no copy
 
 debrief: >
   A manifest should hold references to settings, not their values. The old password is still in the old ReplicaSet, so

@@ -11,7 +11,7 @@ setup:
 
 checks:
   # During a rollout, the result of a request would depend on which pod receives it.
-  - fact: the Service heron responds
+  - fact: the rollout has left no old pod, and the Service heron responds
     sql: |
       SELECT 1 FROM live JOIN kv USING (id) WHERE live.key = '/registry/deployments/default/heron'
         AND json_extract(value, '$.status.updatedReplicas') = json_extract(value, '$.status.replicas')
@@ -24,7 +24,7 @@ checks:
         `failureThreshold` seconds. Leave some margin.
 
   # The server listens 60 seconds after its container starts. Timestamps are rounded to seconds.
-  - fact: a pod is not ready until it can respond
+  - fact: a pod is ready, and none became ready before it could respond
     sql: |
       SELECT 1 FROM (
         SELECT min(strftime('%s', changed) - strftime('%s', started)) AS delay
@@ -42,7 +42,7 @@ checks:
 
   # The pod must outlive the probe's first rounds, which shows that the probe reaches the server. A probe of a port
   # name that the container lacks is ignored, so it would never fail.
-  - fact: a liveness probe detects a hang within 15 seconds
+  - fact: each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
     sql: |
       WITH pod AS (
         SELECT json -> '$.spec.containers[0].livenessProbe' AS probe, json -> '$.spec.containers[0].ports' AS ports,
@@ -84,7 +84,7 @@ checks:
         Keep the original HTTP liveness probe, because a hung server can still accept TCP connections.
         Allow the extra time only at startup.
 
-  - fact: the application still takes a minute to start
+  - fact: the application still runs sleep 60 just before it starts nginx
     sql: |
       SELECT 1 FROM live JOIN kv USING (id) WHERE live.key = '/registry/deployments/default/heron'
         AND replace(value ->> '$.spec.template.spec.containers[0].command[2]', ' ', '')
@@ -120,12 +120,12 @@ wrong:
       edit heron.yaml livenessProbe readinessProbe
       kubectl apply -f heron.yaml
       kuberow clock +90s
-    red: a liveness probe detects a hang within 15 seconds
+    red: each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
   - type: |
       edit heron.yaml 'failureThreshold: 3' 'initialDelaySeconds: 70'
       kubectl apply -f heron.yaml
       kuberow clock +90s
-    red: a pod is not ready until it can respond
+    red: a pod is ready, and none became ready before it could respond
   # The file exists before the server listens.
   - type: |
       edit heron.yaml 'livenessProbe:' 'readinessProbe:
@@ -134,7 +134,7 @@ wrong:
                   initialDelaySeconds: 70'
       kubectl apply -f heron.yaml
       kuberow clock +90s
-    red: a pod is not ready until it can respond
+    red: a pod is ready, and none became ready before it could respond
   - type: |
       edit heron.yaml '{path: /, port: 80}' '{port: http}
                 readinessProbe:
@@ -143,7 +143,7 @@ wrong:
                   periodSeconds: 5'
       kubectl apply -f heron.yaml
       kuberow clock +90s
-    red: a liveness probe detects a hang within 15 seconds
+    red: each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
   # An outage of web would restart heron, and a hang of heron would not.
   - type: |
       edit heron.yaml 'httpGet: {path: /, port: 80}' 'exec: {command: [curl, -f, web]}'
@@ -151,7 +151,7 @@ wrong:
                 livenessProbe:'
       kubectl apply -f heron.yaml
       kuberow clock +2m
-    red: a liveness probe detects a hang within 15 seconds
+    red: each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
   # The probe has not failed yet, but it will.
   - type: |
       edit heron.yaml 'httpGet: {path: /, port: 80}' 'exec: {command: [curl, "localhost:8080"]}
@@ -161,7 +161,7 @@ wrong:
                 livenessProbe:'
       kubectl apply -f heron.yaml
       kuberow clock +90s
-    red: a liveness probe detects a hang within 15 seconds
+    red: each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
 
 debrief: >
   A restart loop can be the probe's fault. This application was never broken: its liveness probe kept killing it. Allow

@@ -10,7 +10,7 @@ setup:
 
 checks:
   # The query rejects a page that was written into the server's own file system.
-  - fact: nginx serves the price list from a shared volume
+  - fact: every pod of heron is ready, and nginx serves the price list from a shared volume
     sql: |
       WITH mounts AS (
         SELECT c.value ->> 'name' AS container, m.value ->> 'name' AS volume, m.value ->> 'mountPath' AS path
@@ -95,7 +95,7 @@ wrong:
                 command: [sh, -c, "echo Prices as of 1999 >/usr/share/nginx/html/index.html;
                   exec nginx -g \"daemon off;\""]'
       kubectl apply -f heron.yaml
-    red: nginx serves the price list from a shared volume
+    red: every pod of heron is ready, and nginx serves the price list from a shared volume
   - type: |
       edit heron.yaml '      containers:' ''
       edit heron.yaml initContainers containers

@@ -26,7 +26,7 @@ checks:
         The claim's name comes from the template, and the mount refers to the same name. You cannot rename the template
         of an existing StatefulSet, but you can delete and recreate the StatefulSet. Do not delete the claims.
 
-  - fact: heron-0 uses the original volume
+  - fact: heron-0 mounts the original volume at /data or /data/orders
     sql: |
       SELECT 1 FROM live JOIN kv USING (id), json_each(kv.value, '$.spec.volumes') AS v, persistentvolumeclaims AS c
       WHERE live.key = '/registry/pods/default/heron-0'
@@ -74,7 +74,7 @@ solve:
 wrong:
   - type: |
       kubectl exec heron-0 -- sh -c 'echo order 1042: two loaves >/data/orders'
-    red: heron-0 uses the original volume
+    red: heron-0 mounts the original volume at /data or /data/orders
   # The original is mounted, but the application uses a copy.
   - type: |
       edit heron.yaml '{name: data, mountPath: /data}' '{name: data, mountPath: /data}
@@ -83,7 +83,7 @@ wrong:
               - {name: old, persistentVolumeClaim: {claimName: vol1-heron-0}}'
       kubectl apply -f heron.yaml
       kubectl exec heron-0 -- cp /old/orders /data/orders
-    red: heron-0 uses the original volume
+    red: heron-0 mounts the original volume at /data or /data/orders
   - type: |
       kubectl delete statefulset heron
       kubectl run heron-0 --image=nginx --overrides='{"spec":{

@@ -29,7 +29,7 @@ checks:
         `kubectl describe quota -n shop` shows what four pods have to share, and `web.yaml` shows the syntax.
         After you apply the change, run `kuberow clock +2m`.
 
-  - fact: the HPA wants four replicas, and can scale down to one
+  - fact: the HPA has measured the load, wants at least four replicas, and can scale down to one
     sql: |
       SELECT 1 FROM live JOIN kv USING (id)
       WHERE resource = 'horizontalpodautoscalers' AND namespace = 'shop'
@@ -45,7 +45,7 @@ checks:
       - Keep the HPA with a minimum of one, and let it measure the load with `kuberow clock +2m`.
 
   # A quota that was raised and lowered again leaves the pods running, so the usage is checked too.
-  - fact: the pods fit in the original quota
+  - fact: the quota has its original limits, and the pods fit in it
     sql: |
       WITH quota AS (
         SELECT value, json_extract(value, '$.status.used."requests.cpu"') AS cpu,
@@ -88,13 +88,13 @@ wrong:
       edit heron.yaml 'resources: {}' 'resources: {requests: {cpu: 40m}, limits: {memory: 128Mi}}'
       edit heron.yaml 'minReplicas: 1' 'minReplicas: 4'
       kubectl apply -f heron.yaml
-    red: the HPA wants four replicas, and can scale down to one
+    red: the HPA has measured the load, wants at least four replicas, and can scale down to one
   - type: |
       kubectl delete quota team -n shop
       kubectl set resources -n shop deployment/heron --requests=cpu=50m
       kuberow clock +2m
       kubectl apply -f cluster.yaml
-    red: the pods fit in the original quota
+    red: the quota has its original limits, and the pods fit in it
 
 debrief: >
   A quota rejects any pod that doesn't declare what the quota counts: here, a CPU request and a memory limit. The

@@ -10,7 +10,7 @@ setup:
   - kubectl run client --image=busybox -- sleep infinity
 
 checks:
-  - fact: the Ingress sends every path of heron.example to the Service
+  - fact: the Ingress sends every path of heron.example to the Service, which responds
     sql: |
       SELECT 1 FROM live JOIN kv USING (id), json_tree(kv.value, '$.spec') AS backend
       WHERE resource = 'ingresses' AND backend.fullkey LIKE '%.service.name' AND backend.atom = 'heron'
@@ -29,7 +29,7 @@ checks:
         503 means that the rule leads to no pod; compare its port with the Service's.
 
   # The share is computed from the endpoints, because a sample of requests would vary.
-  - fact: one request in five reaches the canary
+  - fact: one request in five reaches the canary and the rest heron-stable, even after pods are replaced
     sql: |
       WITH ready AS (
         SELECT DISTINCT json_extract(e.value, '$.targetRef.name') AS pod
@@ -82,14 +82,14 @@ wrong:
       edit heron.yaml 8080 80
       edit heron.yaml 'replicas: 2' 'replicas: 4'
       kubectl apply -f heron.yaml
-    red: one request in five reaches the canary
+    red: one request in five reaches the canary and the rest heron-stable, even after pods are replaced
   - type: |
       edit heron.yaml 'path: /' 'path: /cart'
       edit heron.yaml 8080 80
       edit heron.yaml 'selector: {app: heron, track: stable}' 'selector: {app: heron}'
       edit heron.yaml 'replicas: 2' 'replicas: 4'
       kubectl apply -f heron.yaml
-    red: the Ingress sends every path of heron.example to the Service
+    red: the Ingress sends every path of heron.example to the Service, which responds
 
 debrief: >
   A request arrives only if the Ingress, the Service and the pods' labels all agree. The API server does not check

@@ -33,14 +33,14 @@ checks:
 
   - fact: heron can connect to db by name
     run: kuberow trace pod/heron db:80
-    sees: SELECT 'kuberow trace pod/heron db:80 shows where it fails'
+    sees: SELECT 'kuberow trace pod/heron db:80 fails'
     hints:
       - Which server must `heron` contact before it can connect to a name?
       - >
         DNS queries are egress too. Allow port 53, for UDP and TCP, to the namespace `kube-system`.
         See `kubectl explain networkpolicy.spec.egress`.
 
-  - fact: heron cannot connect to web
+  - fact: an egress policy stops heron from connecting to web
     run: kuberow trace pod/heron pod/web:80
     fails: true
     output: egress policy +FAIL
@@ -51,12 +51,12 @@ checks:
 
   - fact: scraper can connect to heron
     run: kuberow trace -n monitoring pod/scraper heron.default:80
-    sees: SELECT 'see kuberow trace -n monitoring pod/scraper heron.default:80'
+    sees: SELECT 'kuberow trace -n monitoring pod/scraper heron.default:80 fails'
     hints:
       - In which namespace does a `podSelector` look if it stands alone?
       - To match a pod in another namespace, the same entry of `from` needs a `namespaceSelector` too.
 
-  - fact: intern cannot connect to heron
+  - fact: an ingress policy stops intern from connecting to heron
     run: kuberow trace -n monitoring pod/intern heron.default:80
     fails: true
     output: ingress policy +FAIL
@@ -65,7 +65,7 @@ checks:
       - How many sources does `kubectl describe networkpolicy heron` list? How many did the author intend?
       - Each dash under `from` starts an alternative. Two selectors in the same entry must both match.
 
-  - fact: guest cannot connect to heron
+  - fact: an ingress policy stops guest from connecting to heron
     run: kuberow trace pod/guest heron:80
     fails: true
     output: ingress policy +FAIL
@@ -100,13 +100,13 @@ wrong:
       edit heron.yaml '- podSelector: {matchLabels: {app: scraper}}' '  podSelector: {matchLabels: {app: scraper}}'
       edit heron.yaml '[Ingress, Egress]' '[Ingress]'
       kubectl apply -f heron.yaml
-    red: heron cannot connect to web
+    red: an egress policy stops heron from connecting to web
   - type: |
       edit heron.yaml '- podSelector: {matchLabels: {app: scraper}}' ''
       edit heron.yaml '  egress:' '  egress:
           - ports: [{protocol: UDP, port: 53}]'
       kubectl apply -f heron.yaml
-    red: intern cannot connect to heron
+    red: an ingress policy stops intern from connecting to heron
 
 debrief: >
   An egress policy blocks DNS too, unless you allow it. And each dash under `from` starts an alternative, so one extra

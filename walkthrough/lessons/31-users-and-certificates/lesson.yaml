@@ -35,7 +35,7 @@ checks:
       - Which groups does it ask for? Look them up in `kubectl get clusterrolebindings -o wide`.
       - "`kubectl certificate deny` records the decision. Deleting the request does not."
 
-  - fact: every auditor can list the pods in default
+  - fact: a binding names the group auditors, which can list the pods in default
     sql: SELECT 1 FROM live JOIN kv USING (id) WHERE resource LIKE '%rolebindings' AND value LIKE '%"auditors"%'
     run: kubectl auth can-i list pods -n default --as=someone --as-group=auditors
     sees: |
@@ -46,9 +46,16 @@ checks:
       - Bind the ClusterRole `view` as you bound `edit`.
 
   - fact: auditors cannot read the Secrets in default
+    sql: |
+      -- Not regraded:
+      -- The verbs list and watch return a Secret's data too.
+      SELECT 1 WHERE NOT EXISTS (
+        SELECT * FROM rbac_permissions
+        WHERE subject_kind = 'Group' AND subject IN ('auditors', 'system:authenticated') AND namespace IN ('default', '*')
+          AND verb IN ('get', 'list', 'watch', '*') AND api_group IN ('', '*') AND resource IN ('secrets', '*'))
     run: kubectl auth can-i get secrets -n default --as=someone --as-group=auditors
     fails: true
-    sees: SELECT 'an auditor may read them'
+    sees: SELECT 'an auditor may get, list or watch them'
     hints:
       - Which role did you bind? Compare `edit` with `view`.
       - The role of a binding cannot change. Delete the binding, and create it again.
@@ -87,7 +94,7 @@ wrong:
       kubectl certificate approve ben-desktop
       kubectl certificate deny ben-laptop
       kubectl create rolebinding auditors --clusterrole=view --user=ben
-    red: every auditor can list the pods in default
+    red: a binding names the group auditors, which can list the pods in default
   - type: |
       kubectl create clusterrolebinding auditors --clusterrole=view --group=auditors
       kubectl certificate approve ben-desktop

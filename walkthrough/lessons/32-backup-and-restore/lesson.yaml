@@ -16,7 +16,7 @@ setup:
   - kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/wednesday.db'
 
 checks:
-  - fact: /opt/before.db on the control plane node is a snapshot
+  - fact: /opt/before.db on the control plane node is a new snapshot, saved before you restored heron
     sql: |
       -- Not regraded:
       SELECT 1 WHERE NOT EXISTS (SELECT * FROM volume_file WHERE path GLOB '*opt/before.db' AND modified > (
@@ -71,7 +71,7 @@ wrong:
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
       kuberow ssh control-plane cp /opt/monday.db /opt/before.db
-    red: /opt/before.db on the control plane node is a snapshot
+    red: /opt/before.db on the control plane node is a new snapshot, saved before you restored heron
   - type: |
       kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
       kubectl create configmap heron --from-literal=price=twelve
@@ -84,13 +84,13 @@ wrong:
   - type: |
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
-    red: /opt/before.db on the control plane node is a snapshot
+    red: /opt/before.db on the control plane node is a new snapshot, saved before you restored heron
   # Saves only after the restore has discarded the later writes.
   - type: |
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml
       kuberow ssh control-plane 'cd /etc/kubernetes/pki/etcd; etcdctl --cacert=ca.crt --cert=server.crt --key=server.key snapshot save /opt/before.db'
-    red: /opt/before.db on the control plane node is a snapshot
+    red: /opt/before.db on the control plane node is a new snapshot, saved before you restored heron
 
 debrief: >
   The newest backup is not always the right one: Wednesday's had already lost `heron`. A restore also discards

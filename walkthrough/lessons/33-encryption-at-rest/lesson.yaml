@@ -17,7 +17,7 @@ setup:
   - kubectl create secret generic shop -n shop --from-literal=token=sesame
 
 checks:
-  - fact: every Secret is encrypted with a new key
+  - fact: every Secret is encrypted, and none with the key named key1
     sql: |
       SELECT 1 WHERE NOT EXISTS (
         SELECT * FROM live JOIN kv USING (id) WHERE resource = 'secrets'
@@ -30,7 +30,7 @@ checks:
       - Which key encrypts, and which one does the API server need to read the existing rows?
       - Add `key2` above `key1`, restart the API server, and then write to the Secrets of every namespace.
 
-  - fact: kubectl can read all the original Secrets
+  - fact: no Secret was deleted, and kubectl can read them all
     sql: SELECT 1 WHERE NOT EXISTS (SELECT * FROM kv WHERE key LIKE '/registry/secrets/%' AND version = 0)
     run: kubectl get secrets --all-namespaces
     sees: |
@@ -80,7 +80,7 @@ wrong:
       kuberow ssh control-plane mv /root/kube-apiserver.yaml /etc/kubernetes/manifests
       kubectl annotate secrets --all --overwrite key=2
       kuberow ssh control-plane sed -i /key1/d /etc/kubernetes/pki/encryption.yaml
-    red: every Secret is encrypted with a new key
+    red: every Secret is encrypted, and none with the key named key1
   # Gives the leaked key a new name.
   - type: |
       kuberow ssh control-plane "sed -i 's/\(.*\)key1\(.*\)/\1key2\2\n&/' /etc/kubernetes/pki/encryption.yaml"

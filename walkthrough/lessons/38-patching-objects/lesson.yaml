@@ -23,7 +23,7 @@ checks:
       - Which classes does `kubectl get pv,pvc -n market` show?
       - Patch `spec.storageClassName` of the volume.
 
-  - fact: the container may use at most 128Mi
+  - fact: the Deployment sets its container's memory limit to 128Mi
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/deployments/market/heron'
         AND json ->> '$.spec.template.spec.containers[0].resources.limits.memory' IN ('128Mi', '134217728')
@@ -34,7 +34,7 @@ checks:
     hints:
       - Give `kubectl set resources` the Deployment, and `--limits=memory=128Mi`.
 
-  - fact: the Service leads to the pod
+  - fact: the Service leads to the pod, and would select a replacement
     sql: |
       -- Not regraded:
       SELECT 1
@@ -70,12 +70,12 @@ wrong:
       kubectl patch pv archive -p 'spec: {storageClassName: cold}'
       kubectl set resources -n market deployment heron --limits=memory=128Mi
       kubectl label -n market pods --all tier=old
-    red: the Service leads to the pod
+    red: the Service leads to the pod, and would select a replacement
   - type: |
       kubectl patch pv archive -p 'spec: {storageClassName: cold}'
       kubectl set resources -n market deployment heron --limits=memory=128Mi
       kubectl patch -n market service heron -p 'spec: {selector: {app: heron}}'
-    red: the Service leads to the pod
+    red: the Service leads to the pod, and would select a replacement
 
 debrief: >
   A patch keeps whatever it doesn't mention, even in a selector. To remove a key such as `tier`, set it to `null`.

@@ -9,7 +9,7 @@ setup:
   - kubectl apply -f heron.yaml
 
 checks:
-  - fact: two pods of web are Guaranteed, with 128Mi
+  - fact: two pods of web are Guaranteed, with 128Mi, and new pods get that limit
     sql: |
       SELECT 1 WHERE 2 <= (SELECT count(*) FROM all_objects
         WHERE key LIKE '/registry/pods/default/%' AND json ->> '$.metadata.labels.app' = 'web'
@@ -59,7 +59,7 @@ wrong:
       edit heron.yaml 64Mi 256Mi
       kubectl patch pod heron --subresource=resize --patch-file heron.yaml
       kubectl set resources deployment web --limits=memory=128Mi
-    red: two pods of web are Guaranteed, with 128Mi
+    red: two pods of web are Guaranteed, with 128Mi, and new pods get that limit
 
 debrief: >
   A LimitRange fills in whatever a template leaves out, including the CPU values that decide a pod's class. To learn

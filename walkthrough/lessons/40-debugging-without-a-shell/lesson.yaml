@@ -26,7 +26,7 @@ checks:
     hints:
       - What is the container's name in `heron.yaml`? Pass it as `--target`.
 
-  - fact: the Service heron responds
+  - fact: the Service heron responds, and the pod heron was never deleted
     sql: |
       -- Not regraded:
       SELECT 1 WHERE NOT EXISTS (SELECT * FROM kv WHERE key = '/registry/pods/default/heron' AND version = 0)
@@ -51,13 +51,13 @@ solve:
 
 wrong:
   - type: kubectl debug heron --image=busybox --target=server -- ps
-    red: the Service heron responds
+    red: the Service heron responds, and the pod heron was never deleted
   # A new pod reads the new port, which hides the problem instead of finding it.
   - type: |
       kubectl delete pod heron --now
       kubectl apply -f heron.yaml
       kubectl debug heron --image=busybox --target=server -- ps
-    red: the Service heron responds
+    red: the Service heron responds, and the pod heron was never deleted
 
 debrief: >
   Objects say what a container would get if it started now. Only the process shows what it did get: the ConfigMap says

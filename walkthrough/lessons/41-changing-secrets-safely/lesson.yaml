@@ -13,7 +13,7 @@ setup:
   - kubectl apply -f heron.yaml
 
 checks:
-  - fact: the container has the new token, from a Secret
+  - fact: the container has the new token, from a Secret volume that a real kubelet would not have cached
     sql: |
       SELECT 1 FROM all_objects AS d, json_tree(d.json, '$.spec.template.spec.volumes') AS field
       WHERE d.key = '/registry/deployments/default/heron' AND field.key = 'secret'
@@ -77,14 +77,14 @@ wrong:
   - type: |
       kubectl delete secret heron
       kubectl create secret generic heron --from-literal=token=maple
-    red: the container has the new token, from a Secret
+    red: the container has the new token, from a Secret volume that a real kubelet would not have cached
   # The simulator serves the new token here, but a real kubelet could serve the cached one.
   - type: |
       kubectl delete secret heron
       kubectl create secret generic heron --from-literal=token=maple
       kubectl rollout restart deployment heron
       kubectl rollout status deployment heron
-    red: the container has the new token, from a Secret
+    red: the container has the new token, from a Secret volume that a real kubelet would not have cached
 
 debrief: >
   A rotation is finished only when the containers have the new value, and no Secret has the old one.

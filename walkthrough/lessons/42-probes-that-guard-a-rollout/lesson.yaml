@@ -8,7 +8,7 @@ setup:
   - kubectl apply -f heron.yaml
 
 checks:
-  - fact: the readiness probe runs redis-cli ping
+  - fact: the readiness probe runs redis-cli ping, and a pod has passed it
     sql: |
       SELECT 1 FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
         AND json ->> '$.readinessProbe.exec.command' LIKE '%redis-cli%ping%'
@@ -31,7 +31,7 @@ checks:
       - A probe has exactly one method, so replace `httpGet` with `exec`.
       - No shell splits a probe's command, so each word is an item of the list. `kuberow clock +30s` skips the wait.
 
-  - fact: the liveness probe connects to port 6379
+  - fact: the liveness probe is a TCP probe of port 6379
     sql: |
       SELECT 1 FROM container_specs WHERE kind = 'Deployment' AND name = 'heron'
         AND json ->> '$.livenessProbe.tcpSocket.port' IN (
@@ -68,13 +68,13 @@ wrong:
       edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [redis-cli, ping]}'
       kubectl apply -f heron.yaml
       kuberow clock +10s
-    red: the liveness probe connects to port 6379
+    red: the liveness probe is a TCP probe of port 6379
   - type: |
       edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [sh, -c, redis-cli, ping]}'
       edit heron.yaml 'httpGet: {path: /alive, port: 80}' 'tcpSocket: {port: 6379}'
       kubectl apply -f heron.yaml
       kuberow clock +30s
-    red: the readiness probe runs redis-cli ping
+    red: the readiness probe runs redis-cli ping, and a pod has passed it
 
 debrief: >
   A rolling update is only as careful as its probes, because readiness is all that it waits for. Choose a probe that

@@ -8,7 +8,7 @@ setup:
   - kubectl apply -f heron.yaml
 
 checks:
-  - fact: the CronJob's Jobs run three pods at once
+  - fact: the CronJob's Jobs complete exactly three pods, all at once
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/cronjobs/default/heron'
         AND json ->> '$.spec.jobTemplate.spec.parallelism' >= 3

@@ -14,7 +14,7 @@ checks:
       - What does `kubectl kustomize trial` print?
       - Add `namePrefix`, and a generator like the one in `next`.
 
-  - fact: the Service leads only to trial-web
+  - fact: the Service leads only to trial-web, and would select its future pods
     sql: |
       SELECT 1 WHERE (SELECT min(e.value ->> '$.targetRef.name' LIKE 'trial-web-%')
         FROM all_objects AS s, json_each(s.json, '$.endpoints') AS e

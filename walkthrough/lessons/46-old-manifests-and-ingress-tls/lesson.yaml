@@ -9,14 +9,14 @@ setup:
   - kubectl create service clusterip heron --tcp=80:5678
 
 checks:
-  - fact: the Deployment heron runs
+  - fact: the Deployment heron has finished its rollout
     run: kubectl rollout status deployment/heron --watch=false
     output: successfully
     hints:
       - Change the version, apply the file, and read the error.
       - In `apps/v1`, a Deployment needs a `selector` whose `matchLabels` are those of its pods.
 
-  - fact: the Ingress has the class kuberow, and routes every path
+  - fact: the Ingress for heron.example has the class kuberow, and routes /cart
     sql: SELECT 1 FROM ingresses WHERE name = 'heron' AND class = 'kuberow' AND hosts = 'heron.example'
     run: kuberow trace pod/web ingress/heron/cart
     sees: |
@@ -46,7 +46,7 @@ wrong:
   - type: |
       kubectl create deployment heron --image=hashicorp/http-echo -- /http-echo -text=hello
       kubectl create ingress heron --class=kuberow --rule=heron.example/=heron:80
-    red: the Ingress has the class kuberow, and routes every path
+    red: the Ingress for heron.example has the class kuberow, and routes /cart
 
 debrief: >
   A new `apiVersion` is only the first step, because fields change too. Apply the file, and let the API server's

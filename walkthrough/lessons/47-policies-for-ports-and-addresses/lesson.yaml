@@ -30,7 +30,7 @@ checks:
     hints:
       - Each dash directly under `egress` starts a rule, with its own `to` and `ports`.
 
-  - fact: app can connect to db on port 6379
+  - fact: app can connect to db on port 6379, and no rule allows a second ipBlock except for DNS
     sql: |
       -- Not regraded:
       SELECT 1 WHERE NOT EXISTS (
@@ -42,7 +42,7 @@ checks:
     hints:
       - Where does `kuberow trace pod/app db:6379` fail? Both policies must allow the connection.
 
-  - fact: app may not connect to port 80 of db
+  - fact: an egress policy stops app from connecting to port 80 of db
     run: kuberow trace pod/app db:80
     fails: true
     output: egress policy +FAIL
@@ -50,7 +50,7 @@ checks:
     hints:
       - Which ports does the rule with the `podSelector` list?
 
-  - fact: guest cannot connect to port 80 of db
+  - fact: an ingress policy stops guest from connecting to port 80 of db
     run: kuberow trace pod/guest db:80
     fails: true
     output: ingress policy +FAIL
@@ -102,7 +102,7 @@ wrong:
         {to: [{ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 80}]}]}'
       edit db-policy.yaml '{}' '{matchLabels: {run: app}}'
       kubectl apply -f db-policy.yaml
-    red: app can connect to db on port 6379
+    red: app can connect to db on port 6379, and no rule allows a second ipBlock except for DNS
 
 debrief: >
   Within one rule, the peer and the port must both match. Among rules, any one is enough. So each peer with its own

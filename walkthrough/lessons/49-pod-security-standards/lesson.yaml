@@ -9,7 +9,7 @@ setup:
   - kubectl create secret docker-registry registry --docker-username=shop --docker-password=example
 
 checks:
-  - fact: heron runs under the restricted standard
+  - fact: the namespace enforces restricted, and heron has rolled out with pods admitted under it
     sql: |
       SELECT 1 FROM all_objects WHERE key = '/registry/namespaces/default'
         AND json ->> '$.metadata.labels."pod-security.kubernetes.io/enforce"' = 'restricted'
@@ -73,7 +73,7 @@ wrong:
       edit heron.yaml 'add: [NET_ADMIN]' 'drop: [ALL]'
       edit heron.yaml default web
       kubectl apply -f heron.yaml
-    red: heron runs under the restricted standard
+    red: the namespace enforces restricted, and heron has rolled out with pods admitted under it
   # The pod runs, but its replacement would be rejected.
   - type: |
       edit heron.yaml 'runAsNonRoot: true' 'runAsUser: 1000'
@@ -81,7 +81,7 @@ wrong:
       kubectl label namespace default pod-security.kubernetes.io/enforce-
       kubectl apply -f heron.yaml
       kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
-    red: heron runs under the restricted standard
+    red: the namespace enforces restricted, and heron has rolled out with pods admitted under it
 
 debrief: >
   A pod passes two checks. Admission reads its spec, and the kubelet later refuses an image that would run as root.

@@ -10,7 +10,7 @@ setup:
   - kubectl label node node-3 disk=nvme
 
 checks:
-  - fact: heron requires ssd or nvme
+  - fact: the required node affinity of heron lists ssd and nvme, and no other value
     sql: |
       SELECT 1 WHERE (SELECT count(DISTINCT f.atom) = 2 AND min(f.atom IN ('ssd', 'nvme'))
         FROM all_objects AS d, json_tree(d.json, '$.spec.template.spec.affinity.nodeAffinity') AS f
@@ -22,7 +22,7 @@ checks:
     hints:
       - "`In` accepts any item of `values`."
 
-  - fact: heron runs on node-2 and on the tainted node-3
+  - fact: heron runs on node-2 and on the tainted node-3, and its template tolerates the taint
     sql: |
       SELECT 1 FROM all_objects WHERE name = 'node-3' AND json ->> '$.spec.taints' LIKE '%"team"%'
         AND 2 = (SELECT count(DISTINCT node) FROM pods
@@ -59,11 +59,11 @@ wrong:
       edit heron.yaml '[ssd]' '[ssd, nvme]'
       kubectl apply -f heron.yaml
       kubectl taint node node-3 team=data:NoSchedule
-    red: heron runs on node-2 and on the tainted node-3
+    red: heron runs on node-2 and on the tainted node-3, and its template tolerates the taint
   - type: |
       edit heron.yaml '[ssd]' '[ssd, nvme]'
       kubectl apply -f heron.yaml
-    red: heron runs on node-2 and on the tainted node-3
+    red: heron runs on node-2 and on the tainted node-3, and its template tolerates the taint
 
 debrief: >
   A reserved node needs both tools. Its taint keeps other pods away. Your pods need a toleration to be allowed there,

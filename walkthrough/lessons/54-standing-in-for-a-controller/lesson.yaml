@@ -11,7 +11,7 @@ setup:
   - kubectl delete configmap logs heron --wait=false
 
 checks:
-  - fact: the disk of heron is gone, and only its other finalizer remains
+  - fact: the disk of heron was removed before your finalizer, and only its other finalizer remains
     sql: |
       SELECT 1 FROM all_objects AS waiting, all_objects AS disks
       WHERE waiting.name = 'heron' AND waiting.json ->> '$.metadata.finalizers' = '["example.com/audit"]'
@@ -70,14 +70,14 @@ wrong:
       metadata: {ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
       kubectl patch configmap heron -p 'metadata: {finalizers: null}'
       kubectl patch lease cleaner -p 'spec: {holderIdentity: null}'
-    red: the disk of heron is gone, and only its other finalizer remains
+    red: the disk of heron was removed before your finalizer, and only its other finalizer remains
   # A crash between the first two commands would leave the disk behind.
   - type: |
       kubectl patch configmap heron --type=json -p '[{op: remove, path: /metadata/finalizers/1}]'
       kubectl patch configmap disks -p 'data: null
       metadata: {ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
       kubectl patch lease cleaner -p 'spec: {holderIdentity: null}'
-    red: the disk of heron is gone, and only its other finalizer remains
+    red: the disk of heron was removed before your finalizer, and only its other finalizer remains
 
 debrief: >
   Leases and finalizers are only agreements among clients. The API server can't tell whether the cleanup was done, so

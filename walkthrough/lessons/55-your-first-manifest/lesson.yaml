@@ -17,7 +17,7 @@ checks:
       - Start with `kubectl create deployment heron --image=hashicorp/http-echo --dry-run=client -o yaml`.
       - "Add the line `args: [-text=Hello]` below the container's `name`, indented just as far. Use spaces, not tabs."
 
-  - fact: app.yaml has the Service heron, for the image's port
+  - fact: app.yaml has the Service heron, for the image's port or a named port
     run: >-
       kubectl create -f app.yaml --dry-run=client
       -o 'jsonpath={.kind} {.metadata.name} targetPort={..targetPort};'
