@@ -4,6 +4,8 @@ package webui
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"kuberow/walkthrough/inspect/ripple"
 )
@@ -21,6 +23,45 @@ type link struct {
 type stage struct {
 	Heading string `json:"heading"`
 	Chain   []link `json:"chain"`
+}
+
+// isTruncated reports whether a chain ends only because the row of its next cause is compacted.
+func isTruncated(chain []ripple.Row) bool { return chain[len(chain)-1].Cause != 0 }
+
+// addWhy adds what kuberow why says about the object of a row's chain. If the chain reaches that write, it continues
+// as why does, even through compacted rows. Otherwise the object's creation is a second chain. Both are redacted.
+func (p *Page) addWhy(ctx context.Context, chain []ripple.Row) (own, creation []ripple.Row, err error) {
+	r := &chain[0]
+	position := func(revision int64) int {
+		return slices.IndexFunc(chain, func(c ripple.Row) bool { return c.Key == r.Key && c.Revision == revision })
+	}
+	explained := r.Revision // why explains a deletion instead of the creation
+	var id int64
+	if r.Version != 0 {
+		err = p.db.QueryRowxContext(ctx, `SELECT kv.create_revision, coalesce(first.id, 0) FROM kv
+			LEFT JOIN kv AS first ON first.key = kv.key AND first.mod_revision = kv.create_revision
+			WHERE kv.id = ?`, r.ID).Scan(&explained, &id)
+		if err != nil {
+			return nil, nil, fmt.Errorf("find the creation of row %d: %w", r.ID, err)
+		}
+	}
+	at := position(explained)
+	if at >= 0 && !isTruncated(chain) {
+		return chain, nil, nil
+	}
+	why, err := redacted(ripple.Why(ctx, p.db, r.Key))
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case len(why) > 0 && why[0].Revision == explained && at >= 0:
+		return append(chain[:at+1], why[1:]...), nil, nil
+	case len(why) > 0 && why[0].Revision == explained:
+		return chain, why, nil
+	case at >= 0 || id == 0:
+		return chain, nil, nil
+	}
+	creation, err = redacted(p.tracer.Because(ctx, id)) // the object has been deleted since
+	return chain, creation, err
 }
 
 // links describes a redacted chain.

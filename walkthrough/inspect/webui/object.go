@@ -22,6 +22,8 @@ type object struct {
 	YAML    string  `json:"yaml"`
 	History []cause `json:"history"` // newest first
 	More    bool    `json:"more"`    // older changes were left out
+
+	Compacted bool `json:"compacted,omitempty"` // the changes before the oldest one are gone
 }
 
 func (p *Page) object(ctx context.Context, req *http.Request) (any, error) {
@@ -48,6 +50,7 @@ func (p *Page) object(ctx context.Context, req *http.Request) (any, error) {
 		if i := slices.IndexFunc(rows, func(r ripple.Row) bool { return r.Key == key }); i >= 0 {
 			r := &rows[i]
 			o.History = append(o.History, cause{r.ID, r.Revision, r.Object, did(r), r.By(), r.Lane()})
+			o.Compacted = !o.More && r.Version != 1
 		}
 	}
 	return o, nil

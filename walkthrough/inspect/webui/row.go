@@ -30,8 +30,10 @@ type detail struct {
 
 	What     string  `json:"what,omitempty"`     // what an update changed
 	Reason   string  `json:"reason,omitempty"`   // see ripple.Row
+	Creation []link  `json:"creation,omitempty"` // if Causes do not lead to it
 	Deletion []stage `json:"deletion,omitempty"` // of an object that is terminating, or was
 
+	Truncated  bool `json:"truncated,omitempty"`  // the cause of the last link is compacted
 	Uncompared bool `json:"uncompared,omitempty"` // the other row is compacted, so Fields has all fields
 }
 
@@ -74,7 +76,12 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 	if err != nil {
 		return nil, err
 	}
+	chain, creation, err := p.addWhy(ctx, chain)
+	if err != nil {
+		return nil, err
+	}
 	hideInCommands(ctx, chain)
+	hideInCommands(ctx, creation)
 	r := &chain[0]
 	if beside < 0 {
 		beside = r.PrevID
@@ -96,6 +103,10 @@ func (p *Page) detail(ctx context.Context, id, beside int64) (*detail, error) {
 	}
 	d.What, d.Causes = links[0].What, links[1:]
 	d.Reason = r.Reason
+	d.Truncated = isTruncated(chain)
+	if d.Creation, err = p.links(ctx, creation); err != nil {
+		return nil, err
+	}
 	if d.Deletion, err = p.deletionStages(ctx, id); err != nil {
 		return nil, err
 	}

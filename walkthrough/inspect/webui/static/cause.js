@@ -21,9 +21,14 @@ function chainList(chain) {
   return items.length ? `<ol>${items.join('')}</ol>` : '';
 }
 
-/** @param {Cause & { causes: Cause[], inferred?: number[], deletion?: DeletionStage[] }} row */
-function causeLists({ causes, inferred, deletion = [], ...row }) {
-  const stages = deletion.map(({ heading, chain }) => `<h2>${esc(heading)}</h2>${chainList(chain)}`).join('');
+/**
+ * @param {Cause & { causes: Cause[], inferred?: number[], truncated?: boolean, creation?: Cause[],
+ *   deletion?: DeletionStage[] }} row
+ */
+function causeLists({ causes, inferred, truncated, creation, deletion = [], ...row }) {
+  const stages = [...creation ? [{ heading: 'Why it exists:', chain: creation }] : [], ...deletion]
+    .map(({ heading, chain }) => `<h2>${esc(heading)}</h2>${chainList(chain)}`).join('');
   if (deletion.some(({ chain }) => chain[0]?.id === row.id)) return stages;
-  return chainList([{ ...row, id: 0, inferredCause: inferred?.includes(0) }, ...causes]) + stages;
+  return chainList([{ ...row, id: 0, inferredCause: inferred?.includes(0) }, ...causes])
+    + (truncated ? '<p class="soft">The write that caused this has been compacted.</p>' : '') + stages;
 }

@@ -4,7 +4,7 @@
 
 /**
  * @typedef {{ id: number, revision: number, did: string, by: string, lane: string }} Change
- * @typedef {{ yaml: string, history: Change[], more: boolean }} StoredObject
+ * @typedef {{ yaml: string, history: Change[], more: boolean, compacted?: boolean }} StoredObject
  * @typedef {{ container: string, previous: boolean, text: string, error: string }} ContainerLog
  */
 
@@ -34,12 +34,13 @@ function yamlTab({ yaml }) {
  * @param {StoredObject} object
  * @param {number} selected The id of the row that the panel shows, or 0 if the object does not exist yet.
  */
-function historyTab({ history, more }, selected) {
+function historyTab({ history, more, compacted }, selected) {
   const items = history.map(({ id, revision, did, by, lane }) => `<li style="--c:${hue(lane)}">`
     + `<button data-key="${id}" data-row="${id}" data-tab="cause" aria-current="${id === selected}">`
     + `<span class="soft">${revision}</span> ${did} by ${esc(by)}`
     + `${id > selected ? ' <span class="soft">(later)</span>' : ''}</button></li>`);
-  return `<ol>${items.join('')}</ol>${more ? '<p class="soft">Run kuberow history for older changes.</p>' : ''}`;
+  const older = more ? 'Run kuberow history for older changes.' : compacted && 'Older changes have been compacted.';
+  return `<ol>${items.join('')}</ol>${older ? `<p class="soft">${older}</p>` : ''}`;
 }
 
 /** @param {ContainerLog[]} logs */
