@@ -312,6 +312,7 @@ func TestQuestionsAreBounded(t *testing.T) {
 	for question, want := range map[string]string{
 		"SELECT 1 AS one, NULL AS none": `{"columns":["one","none"],"rows":[["1","NULL"]],"more":false}`,
 		"BEGIN":                         `{"columns":[],"rows":[],"more":false}`,
+		"SELECT 1.0, -2.0, 0.5, 1e300":  `[["1.0","-2.0","0.5","1e+300"]]`,
 		"BEGIN; SELECT 1 AS again":      `"again"`,
 		"SELECT 1" + strings.Repeat(", zeroblob(4000000)", 400):                                        "401 columns",
 		"SELECT zeroblob(4000000), zeroblob(4000000)":                                                  "too big",

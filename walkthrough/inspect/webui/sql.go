@@ -147,11 +147,16 @@ func (r *result) scan(rows *sql.Rows) error {
 }
 
 // cell is a value of a result, as text.
-type cell struct{ sql.NullString }
+type cell struct {
+	sql.NullString
+	isReal bool
+}
 
 // Scan implements sql.Scanner.
 func (c *cell) Scan(value any) error {
-	if number, isReal := value.(float64); isReal {
+	number, isReal := value.(float64)
+	c.isReal = isReal
+	if isReal {
 		value = sqlquery.FormatReal(number)
 	}
 	return c.NullString.Scan(value)
@@ -162,6 +167,8 @@ func shown(v cell) string {
 	switch {
 	case !v.Valid:
 		return "NULL"
+	case v.isReal && strings.Trim(v.String, "-0123456789") == "": // it would pass for an integer
+		return v.String + ".0"
 	case !utf8.ValidString(v.String):
 		return fmt.Sprintf("(%d bytes)", len(v.String))
 	case utf8.RuneCountInString(v.String) > charsAnswered:
