@@ -199,8 +199,8 @@ func (f *feed) since(revision int64, server serverState) (*chunk, <-chan struct{
 	return c, f.grown
 }
 
-// beat is how often a silent feed writes: so it finds out that a browser is gone without a word.
-const beat = 10 * time.Second
+// beat is how often a quiet feed writes, so that each end notices when the other is gone. See status.js.
+const beat = 5 * time.Second
 
 func (p *Page) serveFeed(w http.ResponseWriter, req *http.Request) {
 	after, _ := strconv.ParseInt(req.Header.Get("Last-Event-ID"), 10, 64)
@@ -241,7 +241,7 @@ func (p *Page) serveFeed(w http.ResponseWriter, req *http.Request) {
 		case <-grown:
 		case <-changed:
 		case <-tick.C:
-			fmt.Fprint(w, ": still here\n\n")
+			fmt.Fprint(w, "event: beat\ndata\n\n") // a script sees neither a comment nor an event without data
 		}
 	}
 }

@@ -18,6 +18,8 @@ const (
 	stateRunning serverState = "running"
 	stateStopped serverState = "stopped" // or crashed, which leaves the same free lock
 	stateUnknown serverState = "unknown"
+
+	stateUnresponsive serverState = "unresponsive" // it holds the lock, but may be suspended
 )
 
 const lockPollInterval = 500 * time.Millisecond
@@ -60,10 +62,15 @@ func modTime(path string) time.Time {
 // canceled. isCopy is true if the page shows an upgraded copy, which does not follow the server.
 func watchServer(ctx context.Context, f *feed, database string, isCopy bool) {
 	var lock lockWatch
+	server := prober{kubeconfig: filepath.Join(filepath.Dir(database), "kubeconfig")}
 	report := func() {
 		state, _ := lock.check(database)
-		if isCopy && state == stateRunning {
+		switch {
+		case state != stateRunning:
+		case isCopy:
 			state = stateCopy
+		case server.isOverdue(ctx):
+			state = stateUnresponsive
 		}
 		f.setServer(state)
 	}

@@ -4,10 +4,12 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"k8s.io/client-go/tools/clientcmd"
 
 	"kuberow/golden/cluster"
 	"kuberow/walkthrough/inspect/webui"
@@ -26,9 +28,9 @@ func (b *browser) expectStatus(button, warning string) {
 }
 
 // serveFile returns the link of kuberow ui.
-func serveFile(t *testing.T, path string) string {
+func serveFile(ctx context.Context, t *testing.T, path string) string {
 	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
+	ctx, cancel := context.WithCancel(ctx)
 	listener, err := webui.Listen(ctx, "127.0.0.1", 0, "")
 	if err != nil {
 		t.Fatal(err)
@@ -49,6 +51,48 @@ func serveFile(t *testing.T, path string) string {
 	return "http://" + listener.Addr().String() + "/?key=" + <-keys
 }
 
+// imitateSuspension points a kubeconfig at a port whose connections only the kernel accepts.
+func imitateSuspension(t *testing.T, kubeconfig string) (resume func()) {
+	t.Helper()
+	s := &served{t: t}
+	listener, err := webui.Listen(t.Context(), "127.0.0.1", 0, "")
+	s.must(err)
+	original, err := os.ReadFile(kubeconfig)
+	s.must(err)
+	config, err := clientcmd.Load(original)
+	s.must(err)
+	for _, entry := range config.Clusters {
+		entry.Server = "https://" + listener.Addr().String()
+	}
+	s.must(clientcmd.WriteToFile(*config, kubeconfig))
+	return func() {
+		s.must(os.WriteFile(kubeconfig, original, 0o600))
+		s.must(listener.Close())
+	}
+}
+
+func TestASilentFeedIsNotLive(t *testing.T) {
+	b := open(t, newSaver(t, storeWith(t, "kubectl apply")).url+"#kind=pods")
+	b.expectStatus("Live", "")
+	b.ask(`(watchdog.patience = 1, watchdog.reset())`)
+	b.expectStatus("Latest", "The server is not responding")
+	b.ask(`watchdog.patience = 1e6`)
+	b.expectStatus("Live", "") // by a heartbeat, because nothing is written
+}
+
+func TestBannerSuspectsKuberowUI(t *testing.T) {
+	snapshot := filepath.Join(t.TempDir(), "backup.db")
+	if err := storeWith(t, "kubectl apply").Backup(t.Context(), snapshot); err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	b := open(t, serveFile(ctx, t, snapshot), "net::ERR_")
+	b.expectStatus("Latest", "")
+	stop()
+	b.expectStatus("Latest", "kuberow ui may have stopped")
+}
+
 func TestOnlyARunningClusterIsLive(t *testing.T) {
 	config := cluster.DefaultConfig()
 	config.DataDir = t.TempDir()
@@ -64,8 +108,13 @@ func TestOnlyARunningClusterIsLive(t *testing.T) {
 		return running
 	}
 	running := start()
-	link := serveFile(t, filepath.Join(config.DataDir, "cluster.db"))
+	link := serveFile(t.Context(), t, filepath.Join(config.DataDir, "cluster.db"))
 	b := open(t, link)
+	b.expectStatus("Live", "")
+
+	resume := imitateSuspension(t, running.Kubeconfig())
+	b.expectStatus("Latest", "The server is not responding")
+	resume()
 	b.expectStatus("Live", "")
 
 	if err := running.Stop(); err != nil {
@@ -81,7 +130,7 @@ func TestOnlyARunningClusterIsLive(t *testing.T) {
 	if err := running.Store().Backup(t.Context(), snapshot); err != nil {
 		t.Fatal(err)
 	}
-	link = serveFile(t, snapshot)
+	link = serveFile(t.Context(), t, snapshot)
 	b.do(chromedp.Navigate(link))
 	b.expectStatus("Latest", "")
 }

@@ -248,4 +248,5 @@ func TestThePastHasItsOwnTerm(t *testing.T) {
 		s.expectEqual("index and term", []any{log["index"], log["term"]}, []any{float64(entry), want})
 	}
 	s.compareStates(s.save())
+	s.compareInBrowser("pods")
 }

@@ -20,8 +20,7 @@ type rewinder struct {
 	writes  []write                  // those not undone yet, newest first
 	current map[string][]sqlstore.KV // by prefix, ordered by key
 
-	requests []ripple.Row     // oldest first; each ID is a log index
-	lanes    map[int64]string // by log index
+	requests []ripple.Row // oldest first; each ID is a log index
 }
 
 // write is what it takes to undo a kv row.
@@ -33,7 +32,7 @@ type write struct {
 
 // newRewinder reads what it needs for the revisions from first to last.
 func newRewinder(ctx context.Context, from source, first, last int64) (*rewinder, error) {
-	r := &rewinder{source: from, current: map[string][]sqlstore.KV{}, lanes: map[int64]string{}}
+	r := &rewinder{source: from, current: map[string][]sqlstore.KV{}}
 	db := from.Reader()
 	err := sqlx.SelectContext(ctx, db, &r.writes, `SELECT key, mod_revision, prev_id FROM kv
 		WHERE mod_revision > ? AND mod_revision <= ? ORDER BY mod_revision DESC, sub DESC`, first, last)
@@ -49,9 +48,6 @@ func newRewinder(ctx context.Context, from source, first, last int64) (*rewinder
 	}
 	if len(r.requests) == 0 {
 		return nil, fmt.Errorf("revision %d has been compacted", first)
-	}
-	for i := range r.requests {
-		r.lanes[r.requests[i].ID] = r.requests[i].Lane()
 	}
 	return r, nil
 }
@@ -92,13 +88,4 @@ func (r *rewinder) undo(w write) {
 func (r *rewinder) requestAt(revision int64) *ripple.Row {
 	later := sort.Search(len(r.requests), func(i int) bool { return r.requests[i].Revision > revision })
 	return &r.requests[later-1]
-}
-
-// logAt returns the end of the Raft log at a revision, without its term.
-func (r *rewinder) logAt(revision int64) entries {
-	log := entries{Index: r.requestAt(revision).ID}
-	for index := max(1, log.Index-entriesShown+1); index <= log.Index; index++ {
-		log.Lanes = append(log.Lanes, r.lanes[index])
-	}
-	return log
 }

@@ -62,6 +62,7 @@ type answers struct {
 	YAML    map[int64]json.RawMessage    `json:"yaml"`    // by row
 	Until   map[int64]int64              `json:"until"`   // by row, the revision that replaced it, if any
 
+	Timeline   timeline `json:"timeline"`
 	StatesFrom int64    `json:"statesFrom"`        // the first revision that has states
 	Omitted    []string `json:"omitted,omitempty"` // each completes "It also omits"
 }
@@ -97,7 +98,7 @@ func (p *Page) save(ctx context.Context) ([]byte, error) {
 		return file
 	}
 	var script []byte
-	for _, name := range []string{"format", "theme", "requests", "findings", "steps", "focus", "table", "object",
+	for _, name := range []string{"format", "theme", "requests", "timeline", "findings", "steps", "focus", "table", "object",
 		"cause", "ripple", "diagnosis", "loading", "status", "sqlresult", "sql", "imported", "page"} {
 		script = append(script, part(name+".js")...)
 	}

@@ -196,9 +196,9 @@ func (s *saver) compareStates(a savedAnswers) {
 				table = "rows=500&live=1"
 			}
 			want := s.response("/state?kind=%s&at=%d&%s", kind, revision, table)
-			replaced := []string{"kinds", "nodes", "each", "log"} // by recall in page.js
+			replaced := []string{"kinds", "log", "nodes", "each"} // by recall in page.js
 			if kind == "pods" {
-				replaced = replaced[:1]
+				replaced = replaced[:2]
 			}
 			for _, field := range replaced {
 				delete(got, field)

@@ -61,6 +61,9 @@ func (p *Page) saveStates(ctx context.Context, a *answers, found findings) (err 
 		}
 		slices.Reverse(a.States[t.Name])
 	}
+	if a.Timeline, err = s.history.timelineFrom(ctx, a.StatesFrom); err != nil {
+		return err
+	}
 	if a.StatesFrom > a.Feed.First {
 		a.Omitted = append(a.Omitted, fmt.Sprintf("the pods and tables before revision %d", a.StatesFrom))
 	}
@@ -118,7 +121,7 @@ func (s *stateSaver) prefetch(ctx context.Context, writes []write) error {
 	return s.page.look(ctx, pods)
 }
 
-// save adds the state of one kind. Only that of the pods has the nodes and the log, which the page shows for all.
+// save adds the state of one kind. Only that of the pods has the nodes, which the page shows for all.
 func (s *stateSaver) save(ctx context.Context, t tables.Table, revision int64) error {
 	if s.oldest[t.Name] == revision { // a transaction can write several objects
 		return nil
@@ -136,10 +139,6 @@ func (s *stateSaver) save(ctx context.Context, t tables.Table, revision int64) e
 		return err
 	}
 	if t.Prefix == podsPrefix {
-		saved.Log = s.history.logAt(revision)
-		if err := p.readTerm(ctx, &saved.Log); err != nil {
-			return err
-		}
 		if err := p.nodes(ctx, saved, pods); err != nil {
 			return err
 		}

@@ -29,6 +29,8 @@ func sortRows(rows []sqlstore.KV, cell func(sqlstore.KV) any, now int64, descend
 			texts[i] = fmt.Sprintf("%ds", max(0, now-value))
 		case string:
 			texts[i] = value
+		case agedText:
+			texts[i] = value.text
 		}
 	}
 	keys := make(map[int64]sortKey, len(rows))

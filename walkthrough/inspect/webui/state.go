@@ -297,11 +297,15 @@ func (p *Page) log(ctx context.Context, s *state) error {
 	return p.readTerm(ctx, &s.Log)
 }
 
-// readTerm sets the term of the newest entry. Terms never decrease, so all entries before one of term 1 have term 1.
+// entryTerm is the term of the log entry at entry.id, or 0 if it is unknown. It needs raft_state.
+// Terms never decrease, so all entries before one of term 1 have term 1.
+const entryTerm = `coalesce((SELECT term FROM raft_log WHERE idx = entry.id),
+	iif(entry.id = snapshot_index OR snapshot_term = 1, snapshot_term, 0))`
+
+// readTerm sets the term of the newest entry.
 func (p *Page) readTerm(ctx context.Context, log *entries) error {
-	err := p.db.QueryRowxContext(ctx, `SELECT coalesce((SELECT term FROM raft_log WHERE idx = ?1),
-		iif(?1 = snapshot_index OR snapshot_term = 1, snapshot_term, 0)) FROM raft_state`, log.Index).Scan(&log.Term)
-	if err != nil {
+	const query = `SELECT ` + entryTerm + ` FROM raft_state, (SELECT ? AS id) AS entry`
+	if err := p.db.QueryRowxContext(ctx, query, log.Index).Scan(&log.Term); err != nil {
 		return fmt.Errorf("read the term of entry %d: %w", log.Index, err)
 	}
 	return nil

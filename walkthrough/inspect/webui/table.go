@@ -42,7 +42,7 @@ func (s selection) includes(namespace string) bool {
 	return s.namespace == "*" || s.namespace == namespace
 }
 
-// cells is one row of the table. An age is a number: the Unix time that it counts from.
+// cells is one row of the table. An age is a number: the Unix time that it counts from. See also agedText.
 type cells struct {
 	ID      int64  `json:"id"`
 	Lane    string `json:"lane"`
@@ -250,9 +250,32 @@ func renderRow(ctx context.Context, t tables.Table, values []any, now int64) ren
 		row.cells[i] = row.texts[i]
 		if began, grows := tables.CountsFrom(lasting); grows && began <= now+1 { // kubectl calls later ones invalid
 			row.cells[i] = began
+		} else if aged, found := findAge(lasting, now); found {
+			row.cells[i] = aged
 		}
 	}
 	return row
+}
+
+// agedText is a cell that contains an age, such as "2 (14s ago)". The browser fills in the age.
+type agedText struct {
+	Before string `json:"before"`
+	Since  int64  `json:"since"` // Unix time
+	After  string `json:"after"`
+
+	text string // as of the revision, for sorting
+}
+
+// findAge looks for an age in parentheses, in a lasting cell.
+func findAge(lasting string, now int64) (agedText, bool) {
+	before, rest, _ := strings.Cut(lasting, "(")
+	word, after, _ := strings.Cut(rest, " ")
+	since, grows := tables.CountsFrom(word)
+	if !grows || since > now+1 {
+		return agedText{}, false
+	}
+	fill := func(text string) string { return tables.FillText(text, time.Unix(now, 0)) }
+	return agedText{Before: fill(before) + "(", Since: since, After: " " + fill(after), text: fill(lasting)}, true
 }
 
 // lastingCells is tables.LastingCells with a cache. It leaves out malformed rows.

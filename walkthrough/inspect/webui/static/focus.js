@@ -1,5 +1,5 @@
 // Each element with data-region is one tab stop. The arrow keys, Home and End move between its buttons.
-/* exported redraw, setTabStop, enterPanel, leavePanel */
+/* exported redraw, holdWhilePressed, setTabStop, enterPanel, leavePanel */
 'use strict';
 
 /** @param {Element} region */
@@ -23,12 +23,38 @@ function setTabStop(region, stop) {
   }
 }
 
+let isPressed = false, isRedrawSkipped = false;
+
+/**
+ * Suspends redraw while an item is pressed. A click is lost if its item is replaced or moved before the release.
+ * @param {() => void} catchUp Redraws all regions.
+ */
+function holdWhilePressed(catchUp) {
+  /** @param {Event} event */
+  const press = ({ target }) => {
+    isPressed = target instanceof Element && !!target.closest('[data-region] :is(button, summary, [data-line])');
+  };
+  const release = () => {
+    isPressed = false;
+    if (!isRedrawSkipped) return;
+    isRedrawSkipped = false;
+    setTimeout(catchUp); // after the click
+  };
+  addEventListener('pointerdown', press, true);
+  addEventListener('keydown', event => event.key === ' ' && press(event), true);
+  addEventListener('keyup', event => event.key === ' ' && release(), true);
+  for (const type of ['pointerup', 'pointercancel', 'contextmenu']) addEventListener(type, release, true);
+  addEventListener('blur', release);
+}
+
 /**
  * Calls draw, and then restores the region's tab stop and focus.
  * @param {Element} region
  * @param {() => void} draw
  */
 function redraw(region, draw) {
+  isRedrawSkipped ||= isPressed;
+  if (isPressed) return;
   const before = itemsOf(region).find(item => item.tabIndex === 0), focused = before === document.activeElement;
   draw();
   const items = itemsOf(region);

@@ -35,9 +35,9 @@ function recall(path) {
   const isCurrent = r => r.revision <= n('at') && n('at') < (saved.until[r.id] ?? Infinity);
   const failing = () => Object.keys(saved.states).map(state).sort((a, b) => b.revision - a.revision)[0].failing;
   const found = what === 'ripple' ? saved.ripples[n('origin')] : what === 'row' ? !q.has('beside') && saved.rows[n('id')]
-    : what === 'object' ? saved.yaml[n('id')] && { yaml: saved.yaml[n('id')], history: history() }
+    : what === 'object' ? saved.yaml[n('id')] && { yaml: saved.yaml[n('id')], history: history(), compacted: history().at(-1).uncompared }
     : what === 'version' ? saved.rows[n('id')] && { asked: n('id'), written: saved.rows[n('id')].revision, id: history().find(isCurrent)?.id ?? 0 }
-    : { ...state(q.get('kind')), kinds: Object.keys(saved.states), failing: failing(), revision: n('at'), nodes: state('pods').nodes, each: state('pods').each, log: state('pods').log };
+    : { ...state(q.get('kind')), kinds: Object.keys(saved.states), failing: failing(), nodes: state('pods').nodes, each: state('pods').each, ...momentAt(saved.timeline, n('at')) };
   if (!found) throw new Error('Not included in this saved page.');
   return found;
 }
@@ -59,9 +59,11 @@ function whyMissing(at) {
   return at > feed.last ? `Revision ${at} does not exist yet.` : view.at && at <= compacted ? `Revision ${at} has been compacted.` : '';
 }
 
+const watchdog = new Watchdog(showStatus);
 function follow() {
   if (saved) return grow(saved.feed);
   const source = new EventSource('feed');
+  for (const type of ['open', 'message', 'beat']) source.addEventListener(type, () => watchdog.reset());
   source.onmessage = e => { connected = true; grow(JSON.parse(e.data)); };
   source.addEventListener('logs', e => hear(JSON.parse(e.data)));
   source.onopen = () => {
@@ -319,7 +321,9 @@ const diffLine = text => (tag => `<${tag}>${esc(text)}</${tag}>`)({ '-': 'del', 
 const changes = fields => [...fields].sort((a, b) => dull.test(a[0]) - dull.test(b[0]) || telling.test(b[0]) - telling.test(a[0])).map(([path, a, b, ...lines]) => `<li><span>${esc(path)}</span> `
   + (lines.length ? `<div>${lines.map(diffLine).join('\n')}</div>`
     : (a ? `<del>${esc(a)}</del> ` : '') + (b ? `<ins>${esc(b)}</ins>` : '')) + '</li>');
-const folded = (list, n = 9) => `<ul class="code diff">${list.slice(0, n).join('')}</ul>` + (list.length > n ? `<details><summary>${list.length - n} more fields</summary><ul class="code diff">${list.slice(n).join('')}</ul></details>` : '');
+const fieldList = list => `<ul class="code diff">${list.join('')}</ul>`;
+const folded = (list, n = 9) => list.length <= n + 1 ? fieldList(list) // folding one field would save no line
+  : `${fieldList(list.slice(0, n))}<details><summary>${list.length - n} more fields</summary>${fieldList(list.slice(n))}</details>`;
 const lineOf = id => { const r = drawn.ripple, n = r && id ? upTo(r.ids, id) - 1 : -1; return r?.ids[n] === id ? r?.lineAt[n] : undefined; };
 
 const TABS = { yaml: yamlTab, history: historyTab, logs: logsTab };
@@ -481,7 +485,7 @@ function takeState() {
 }
 function showStatus() {
   const othersRun = !saved && logs.lanes.some(lane => !lane.silent && !lane.unknown);
-  drawStatus({ connected, refusal, server: feed.server, imported: feed.imported, othersRun, resumes: !!feed.file });
+  drawStatus({ connected, silent: watchdog.silent, refusal, server: feed.server, imported: feed.imported, othersRun, resumes: !!feed.file });
 }
 function cluster() {
   drawn.wide = sizes.window;
@@ -623,6 +627,7 @@ $('#lanes').addEventListener('mouseover', lightTarget);
 $('#lanes').addEventListener('focusin', e => e.target.matches(':focus-visible') && lightTarget(e));
 $('#lanes').addEventListener('mouseleave', () => light(lineOf(view.row)));
 watchTable(go);
+holdWhilePressed(() => { cluster(); show(); });
 const sqlBox = new SQLBox(go);
 let press = 0;   // counts the presses of a key or the pointer; all that happens during one is one step
 const drag = e => e.buttons && go({ at: revAt(e.clientX - $('#time').getBoundingClientRect().left) }, press);

@@ -3,7 +3,8 @@
 'use strict';
 
 /**
- * @typedef {{ id: number, lane: string, cells: (string | number)[], failure?: string }} TableRow
+ * @typedef {string | number | { before: string, since: number, after: string }} TableCell
+ * @typedef {{ id: number, lane: string, cells: TableCell[], failure?: string }} TableRow
  * @typedef {{ kind: string, singular: string, count: number, id: number, name: string, reason: string }} FailingKind
  * @typedef {{ kind: string, namespace: string | null, filter: string | null, page: number | null,
  *   rows: number | null, sort: string | null }} TableView
@@ -25,6 +26,7 @@ const PAGE_SIZES = [25, 100, 500]; // from the server's default to its limit
 const kindMenu = element('#kind', HTMLSelectElement);
 const namespaceMenu = element('#namespace', HTMLSelectElement);
 const filterBox = element('#filter', HTMLInputElement);
+let drawnKind = '';
 
 /**
  * @param {HTMLSelectElement} menu
@@ -53,6 +55,8 @@ function drawTable(state, view, now, saved) {
   const [header, lines] = state.total ? tableLines(state, now, !saved) : ['', empty];
   const excerpt = state.pages > 1 ? `The first ${state.rows.length} of ${num(state.total)} objects` : '';
   fillTable(header, lines, saved ? excerpt : pager(state) + sizeButtons(state));
+  if (state.kind !== drawnKind) element('#rows pre', HTMLElement).scrollLeft = 0;
+  drawnKind = state.kind;
 }
 
 /**
@@ -89,7 +93,8 @@ function sortButton(head, width, sort) {
  * @param {boolean} sortable
  */
 function tableLines({ heads, rows, sort }, now, sortable) {
-  const texts = rows.map(row => row.cells.map(cell => typeof cell === 'number' ? age(now - cell) : cell));
+  const texts = rows.map(row => row.cells.map(cell => typeof cell === 'string' ? cell
+    : typeof cell === 'number' ? age(now - cell) : cell.before + age(now - cell.since) + cell.after));
   const widths = heads.map((head, i) => Math.max(head.length, ...texts.map(cells => cells[i].length)) + 2);
   /** @param {string[]} cells */
   const line = cells => esc(cells.map((text, i) => text.padEnd(widths[i])).join('').trimEnd());
