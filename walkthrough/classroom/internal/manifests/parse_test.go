@@ -82,7 +82,7 @@ func TestParse(t *testing.T) {
 		"workflow": {files: tree{".github/ci.yml": "on: push"}, finding: "skipped: .github/ci.yml: not a manifest"},
 		"chart": {
 			files:   tree{"Chart.yaml": "apiVersion: v2", "templates/p.yaml": pod},
-			finding: "render the chart",
+			finding: "the lab does not name",
 		},
 		"rendered chart": {
 			files: tree{"Chart.yaml": "", "templates/p.yaml": pod, "out.yaml": pod}, objects: "p", finding: "Helm",
