@@ -2,8 +2,8 @@
 .PHONY: agents terminal release site image image-context
 
 # BUILD replaces the version that is derived from Git. kuberow embeds a Docker agent for each of AGENT_ARCHS.
-# The engine may have another architecture than this machine. "host" builds only this one's, except in a release.
-AGENT_ARCHS ?= amd64 arm64
+# "host" builds only this machine's, except in a release. For another engine, kuberow names the value to pass.
+AGENT_ARCHS ?= host
 RELEASE_AGENTS = $(patsubst host,amd64 arm64,$(AGENT_ARCHS))
 GOBUILD = go run ./internal/tools/build -agents "$(AGENT_ARCHS)" -version "$(BUILD)"
 CROSSBUILD = go run ./internal/tools/build -agents "$(RELEASE_AGENTS)" -version "$(BUILD)"

@@ -20,8 +20,6 @@ type Range struct{ first, count int }
 var (
 	ForClients = Range{first: 20000, count: 5000}
 	ForPeers   = Range{first: 25000, count: 5000}
-
-	forReserve = Range{first: 10000, count: 10000} // apart from the others, because older builds ignore reservations
 )
 
 const attempts = 100
@@ -66,7 +64,7 @@ func HandOver(ctx context.Context, listener net.Listener) (port int, err error) 
 
 // Reserve returns a port of the loopback address, for a program that must know it before it starts. See [HandOver].
 func Reserve(ctx context.Context) (port int, err error) {
-	listener, err := forReserve.Listen(ctx, "127.0.0.1:0")
+	listener, err := ForClients.Listen(ctx, "127.0.0.1:0")
 	if err != nil {
 		return 0, err
 	}
