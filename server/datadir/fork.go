@@ -95,11 +95,12 @@ func createDatabase(dir string, build func(path string) error) (err error) {
 
 // writeAtomically has build write a database in a private directory, and then moves it to path if that is vacant.
 func writeAtomically(path string, build func(temporary string) error) error {
-	dir, err := os.MkdirTemp(filepath.Dir(path), unfinishedPrefix)
+	scratch, err := dbfile.NewScratch(filepath.Dir(path), unfinishedPrefix)
 	if err != nil {
 		return fmt.Errorf("create %s: %w", path, err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
+	defer scratch.Remove()
+	dir := scratch.Dir
 	if err := gitignore.Add(dir, "*"); err != nil { // dir stays if the process is killed
 		return err
 	}
@@ -110,7 +111,11 @@ func writeAtomically(path string, build func(temporary string) error) error {
 	if dbfile.HasWAL(temporary) { // SQLite does not report a failed checkpoint when it closes a database
 		return fmt.Errorf("create %s: the final checkpoint failed; check the free disk space", path)
 	}
-	return dbfile.Publish(temporary, path)
+	if err := dbfile.Publish(temporary, path); err != nil {
+		return err
+	}
+	scratch.RemoveAbandoned() // not earlier, because such a directory keeps an empty cluster from starting
+	return nil
 }
 
 // Copy copies the database of dir into an existing directory. The copy keeps its schema version.

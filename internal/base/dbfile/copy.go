@@ -54,12 +54,13 @@ func Copy(ctx context.Context, db *sql.Conn, path string) error {
 	if err := RejectShare(path); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp(filepath.Dir(path), ".kuberow-copy-")
+	scratch, err := NewScratch(filepath.Dir(path), ".kuberow-copy-")
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	partial := filepath.Join(dir, "partial")
+	defer scratch.Remove()
+	scratch.RemoveAbandoned()
+	partial := filepath.Join(scratch.Dir, "partial")
 	if err := Reserve(partial); err != nil {
 		return err
 	}
