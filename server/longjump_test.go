@@ -1,0 +1,91 @@
+package server_test
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"kuberow/api/simulate"
+	"kuberow/internal/base/dbfile"
+)
+
+const sleeper = `"template":{"metadata":{"labels":{"app":"a"}},"spec":{"restartPolicy":"Never",
+	"containers":[{"name":"c","image":"busybox","command":["sleep","1000"]}]}}`
+
+// jumpObjects have timers that are far apart. The node fails at once, and its pods are evicted five minutes later.
+var jumpObjects = [][2]string{
+	{"/apis/apps/v1/namespaces/default/deployments/web", `{"apiVersion":"apps/v1","kind":"Deployment","spec":{
+		"replicas":3,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},
+		"spec":{"containers":[{"name":"web","image":"nginx"}]}}}}`},
+	{"/apis/batch/v1/namespaces/default/cronjobs/hourly", `{"apiVersion":"batch/v1","kind":"CronJob",
+		"spec":{"schedule":"25 * * * *","jobTemplate":{"spec":{"ttlSecondsAfterFinished":700,` + sleeper + `}}}}`},
+	{"/api/v1/nodes/node-2", `{"apiVersion":"v1","kind":"Node",
+		"metadata":{"annotations":{"` + simulate.NodeFailure + `":"` + simulate.Silent + `"}}}`},
+}
+
+// writesSQL describes each write but a heartbeat, without the generated names.
+const writesSQL = `
+	SELECT printf('%d %s %s %s', at / 1000000000, verb, coalesce(value ->> 'kind', ''), coalesce(value ->> 'reason', ''))
+	FROM request JOIN kv ON mod_revision = revision
+	WHERE kv.key NOT GLOB '/registry/leases/*' AND (kv.key NOT GLOB '/registry/minions/*' OR path NOT GLOB '*/status'
+		OR agent NOT LIKE '%kubelet%')
+	ORDER BY 1`
+
+// jump returns the writes, and the number of rows.
+func jump(t *testing.T, moves ...time.Duration) (writes []string, rows int) {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir := t.TempDir()
+	running, err := startSeeded(t, dir, "jump")
+	check(err)
+	defer func() { check(running.Stop()) }()
+	config, err := clientcmd.BuildConfigFromFlags("", running.Kubeconfig())
+	check(err)
+	client, err := kubernetes.NewForConfig(config)
+	check(err)
+	for _, o := range jumpObjects {
+		check(client.RESTClient().Patch(types.ApplyPatchType).AbsPath(o[0]).Param("fieldManager", "test").
+			Body([]byte(o[1])).Do(t.Context()).Error())
+	}
+	db, err := sqlx.Open("sqlite", dbfile.URI(filepath.Join(dir, "cluster.db"), "mode=rw&_pragma=busy_timeout(60000)"))
+	check(err)
+	defer func() { check(db.Close()) }()
+	for _, move := range moves {
+		_, err := db.ExecContext(t.Context(), `INSERT INTO clock_step (seconds) VALUES (?)`, int64(move.Seconds()))
+		check(err)
+	}
+	check(wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 10*time.Minute, true,
+		func(ctx context.Context) (done bool, err error) {
+			err = db.GetContext(ctx, &done, `SELECT min(gone = seconds) FROM clock_step`)
+			return done, err
+		}))
+	check(db.SelectContext(t.Context(), &writes, writesSQL))
+	check(db.GetContext(t.Context(), &rows, `SELECT count(*) FROM kv`))
+	return writes, rows
+}
+
+// The reference is the same time in moves that are short enough to write every heartbeat.
+func TestALongJumpSkipsOnlyHeartbeats(t *testing.T) {
+	want, allRows := jump(t, slices.Repeat([]time.Duration{10 * time.Minute}, 12)...)
+	got, rows := jump(t, 2*time.Hour)
+	for i := range min(len(got), len(want)) {
+		if got[i] != want[i] {
+			t.Fatalf("write %d is %q, want %q", i, got[i:min(len(got), i+5)], want[i:min(len(want), i+5)])
+		}
+	}
+	if len(got) != len(want) || rows > allRows/2 {
+		t.Errorf("got %d writes in %d rows, want %d in far fewer than %d", len(got), rows, len(want), allRows)
+	}
+}
