@@ -55,6 +55,10 @@ func (c *container) isDescribed() bool {
 // run creates the container's files and starts its command. After an error, the container has exited.
 func (c *container) run(config kubelet.ContainerConfig) error {
 	r := c.pod.runtime
+	c.declaredEnv = config.DeclaredEnv
+	if d := c.image.Description; d != nil && d.Varies() {
+		c.image.Description = c.ownDescription()
+	}
 	if c.trivial = isTrivial(config); r.config.KeepReady && !c.trivial && !c.hasUnknownResult() && !c.isTest() {
 		c.pin(c.Started)
 	}

@@ -30,6 +30,8 @@ type container struct {
 	image images.Image
 	log   *containerLog // nil once it is stored
 
+	declaredEnv map[string]string // for the ports of a description
+
 	processes *kernel.Container // nil unless the container is running
 	private   []*vfs.Volume     // released when the container exits
 	input     *input            // nil without stdin and tty
@@ -125,7 +127,6 @@ func (p *pod) startContainer(config kubelet.ContainerConfig) (string, error) {
 
 func (p *pod) addContainer(status kubelet.Container) *container {
 	c := &container{Container: status, pod: p, image: p.runtime.lookupImage(p.spec, status.Image)}
-	c.image.Description = c.ownDescription(c.image.Description)
 	if c.running() {
 		c.log = &containerLog{budget: &p.runtime.logs}
 		c.planExit()

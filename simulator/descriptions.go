@@ -55,7 +55,7 @@ func (c *container) redescribe() {
 	r := c.pod.runtime
 	was := c.image.Description
 	isStandIn := c.assumed != "" || c.isDescribed() && !c.image.Known
-	c.image.Description = c.ownDescription(r.lookupImage(c.pod.spec, c.Image).Description)
+	c.image.Description = c.ownDescription()
 	c.acceptResult()
 	isEnding := c.planned != nil || c.signaled
 	if !isStandIn || isEnding || c.suspended || c.processes == nil || reflect.DeepEqual(was, c.image.Description) {

@@ -87,12 +87,13 @@ func (c *container) exitShortly(code int) {
 	c.standIn()
 }
 
-// ownDescription fills in the ports that the container declares, if the description of its image asks for them.
-func (c *container) ownDescription(d *imagemodel.Description) *imagemodel.Description {
-	if d == nil || !d.DeclaredPorts {
+// ownDescription returns that of the container's image, with the ports that the container chooses.
+func (c *container) ownDescription() *imagemodel.Description {
+	d := c.pod.runtime.lookupImage(c.pod.spec, c.Image).Description
+	if d == nil || !d.Varies() {
 		return d
 	}
-	return d.For(placeholderPorts(c.spec()))
+	return d.For(placeholderPorts(c.spec()), c.declaredEnv)
 }
 
 // isAssumedToWork reports whether a grader replaces the container's program with a stand-in.

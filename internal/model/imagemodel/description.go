@@ -9,6 +9,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 )
@@ -20,6 +21,8 @@ type Description struct {
 	Ports []int  `json:"ports"`
 	// DeclaredPorts replaces Ports with those that the container declares, if it declares any.
 	DeclaredPorts bool `json:"declaredPorts,omitempty"`
+	// PortVariables maps the variables that choose further ports to their defaults.
+	PortVariables map[string]int `json:"portVariables,omitempty"`
 	// Paths maps a path, or a prefix followed by *, to its response on every port and for every method.
 	Paths map[string]Response `json:"paths,omitempty"`
 	// ExitCode is that of the image's programs in a Job or an init container. Without Ports, it applies to any container.
@@ -32,26 +35,39 @@ type Description struct {
 func (d *Description) coversTasks() bool { return d.TaskExitCode != nil }
 
 func (d *Description) coversServers() bool {
-	return len(d.Ports) > 0 || d.DeclaredPorts || d.ExitCode != nil || !d.coversTasks()
+	return len(d.Ports) > 0 || d.Varies() || d.ExitCode != nil || !d.coversTasks()
 }
 
-// For returns the description of a container that declares some ports, or nil if that leaves its ports unknown.
-// It accepts a nil description.
-func (d *Description) For(declared []uint16) *Description {
-	if d == nil || !d.DeclaredPorts {
-		return d
-	}
+// Varies reports whether the ports depend on the container.
+func (d *Description) Varies() bool { return d.DeclaredPorts || len(d.PortVariables) > 0 }
+
+// For returns the description of a container with some ports and variables, or nil if that leaves its ports unknown.
+func (d *Description) For(declared []uint16, env map[string]string) *Description {
 	own := *d
 	own.DeclaredPorts = false
-	if len(declared) > 0 {
+	own.PortVariables = nil
+	own.Ports = slices.Clone(d.Ports)
+	if d.DeclaredPorts && len(declared) > 0 {
 		own.Ports = nil
+		for _, port := range declared {
+			own.Ports = append(own.Ports, int(port))
+		}
 	}
-	for _, port := range slices.Compact(slices.Sorted(slices.Values(declared))) {
-		own.Ports = append(own.Ports, int(port))
+	for name, port := range d.PortVariables {
+		if text := env[name]; text != "" {
+			set, err := strconv.ParseUint(text, 10, 16)
+			if err != nil || set == 0 {
+				return nil
+			}
+			port = int(set)
+		}
+		own.Ports = append(own.Ports, port)
 	}
 	if len(own.Ports) == 0 {
 		return nil
 	}
+	slices.Sort(own.Ports)
+	own.Ports = slices.Compact(own.Ports)
 	return &own
 }
 
@@ -106,6 +122,9 @@ func (all Descriptions) TaskExitCode(reference string) (code int, stated bool) {
 func (d *Description) Listens() string {
 	if d.DeclaredPorts {
 		return "listens on the ports that its container declares"
+	}
+	if d.Varies() {
+		return "takes its ports from " + strings.Join(slices.Sorted(maps.Keys(d.PortVariables)), " and ")
 	}
 	if len(d.Ports) == 0 {
 		return "listens on no port"
@@ -174,14 +193,19 @@ func hidesAllTags(earlier, later string) bool {
 }
 
 func (d *Description) validate() error {
-	if len(d.Ports) == 0 && !d.DeclaredPorts && len(d.Paths) > 0 {
-		return errors.New("paths require at least one entry in ports, or declaredPorts")
+	if len(d.Ports) == 0 && !d.Varies() && len(d.Paths) > 0 {
+		return errors.New("paths require at least one entry in ports, declaredPorts or portVariables")
 	}
 	if d.ExitCode != nil && (*d.ExitCode < 0 || *d.ExitCode > 255) {
 		return fmt.Errorf("the exitCode %d is not between 0 and 255", *d.ExitCode)
 	}
 	if d.TaskExitCode != nil && (*d.TaskExitCode < 0 || *d.TaskExitCode > 255) {
 		return fmt.Errorf("the taskExitCode %d is not between 0 and 255", *d.TaskExitCode)
+	}
+	for _, name := range slices.Sorted(maps.Keys(d.PortVariables)) {
+		if port := d.PortVariables[name]; port < 1 || port > 65535 {
+			return fmt.Errorf("the default of %s must be a port between 1 and 65535", name)
+		}
 	}
 	for i, port := range d.Ports {
 		if port < 1 || port > 65535 {

@@ -132,3 +132,21 @@ criteria:
 		"never ready": {site(", readinessProbe: {httpGet: {port: 80}}"), "-?--", "the files of ada/build"},
 	})
 }
+
+func TestAVariableChoosesThePort(t *testing.T) {
+	l := labOf(t, "", `
+manifests: true
+nodes: 1
+images: [{name: tool, portVariables: {HTTP_PORT: 80}, paths: {/: {body: tool}}}]
+criteria: [{name: a, points: 1, run: kubectl exec web -c client -- wget -qO- localhost:1180, output: tool}]`, "")
+	with := func(env string) tree {
+		return tree{"a.yaml": `{apiVersion: v1, kind: ConfigMap, metadata: {name: env}, data: {HTTP_PORT: "1180"}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [
+  {name: client, image: busybox, command: [sleep, infinity]}, {name: tool, image: tool, ` + env + "}]}}"}
+	}
+	expectGrades(t, l, map[string]gradeCase{
+		"set":     {with("envFrom: [{configMapRef: {name: env}}]"), "+", ""},
+		"default": {with("ports: [{containerPort: 1180}]"), "-", "takes its ports from HTTP_PORT"},
+	})
+}

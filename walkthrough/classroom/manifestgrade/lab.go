@@ -36,7 +36,7 @@ type Lab struct {
 
 // descriptionOf returns nil unless the lab states an image's ports for all containers.
 func (l *Lab) descriptionOf(image string) *imagemodel.Description {
-	if d := simulator.DescriptionOf(image, l.Images); d != nil && !d.DeclaredPorts {
+	if d := simulator.DescriptionOf(image, l.Images); d != nil && !d.Varies() {
 		return d
 	}
 	return nil

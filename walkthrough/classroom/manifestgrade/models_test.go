@@ -41,7 +41,7 @@ func TestCommandMayStartAModelsServer(t *testing.T) {
 	}
 }
 
-func TestFailureIsDecidedIfItUsedNoGuessedFile(t *testing.T) {
+func TestFailureIsUndecidedInAPodThatLacksFiles(t *testing.T) {
 	const manifest = `{apiVersion: v1, kind: ConfigMap, metadata: {name: conf}, data: {nginx.conf: "CONF"}}
 ---
 apiVersion: v1
@@ -70,7 +70,7 @@ spec:
 	// A criterion that passes makes the grader look ahead for crashes, in a second run.
 	const passing = "  - {name: exists, points: 1, expect: {kind: Pod}}"
 	expectGrades(t, labOf(t, "", "manifests: true"+servingCriteria+passing, ""), map[string]gradeCase{
-		"own mistake": {with("events {", "[]"), "--+", "unexpected end of file"},
+		"own mistake": {with("events {", "[]"), "-?-?+", "unexpected end of file"},
 		"copied file": {with("", "[sh, -c, 'cp /work/file /tmp/a; grep -q events /tmp/a']"), "-?-?+", doubt},
 		"network":     {with("", "[curl, -sS, 'localhost:1']"), "-?-?+", doubt},
 	})
