@@ -14,6 +14,7 @@ import (
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/exercise"
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/tempfile"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/lab"
 )
@@ -172,7 +173,7 @@ func (a *assignment) open(ctx context.Context) (e exercise.Exercise, err error) 
 	if err := exercise.CheckID(a.Name); err != nil {
 		return nil, err
 	}
-	err = withFile(a.Name+".zip", a.Source, func(path string) (err error) {
+	err = tempfile.With(a.Name+".zip", a.Source, func(path string) (err error) {
 		if a.Kind == "" {
 			e, err = exercise.DetectToHost(ctx, path)
 		} else {
@@ -205,23 +206,6 @@ func (a *assignment) workFor(student string) (w workspace.Work, err error) {
 		w.Zip, err = a.grader.PackedForExam()
 	}
 	return w, err
-}
-
-// withFile calls use with the path of a temporary file.
-func withFile(name string, data []byte, use func(path string) error) error {
-	dir, err := os.MkdirTemp("", "kuberow-class-")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	path := filepath.Join(dir, name)
-	if err := os.WriteFile(path, data, 0o600); err != nil {
-		return err
-	}
-	if err := use(path); err != nil { // the directory means nothing to the teacher
-		return errors.New(strings.ReplaceAll(err.Error(), dir+string(filepath.Separator), ""))
-	}
-	return nil
 }
 
 func (h *hub) loadAssignments() error {

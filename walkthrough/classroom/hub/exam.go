@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
 // checkExam tries an unpublished exam in a container, unless the published one is the same.
@@ -53,7 +54,7 @@ func (h *hub) startExam(_ http.ResponseWriter, r *http.Request, s *student) (any
 	}
 	a := h.assignment(form.Assignment)
 	if a == nil || !a.Exam {
-		return nil, errNotFound
+		return nil, problem.ErrNotFound
 	}
 	s.life.Lock()
 	defer s.life.Unlock()

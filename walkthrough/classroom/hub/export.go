@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/submission"
 )
@@ -22,7 +23,7 @@ func (h *hub) settledGrades(assignments ...*assignment) ([]classdb.Grade, error)
 	h.awaitMaxima(assignments)
 	grades, err := h.grades(assignments, h.everyone()...)
 	if slices.ContainsFunc(grades, func(g classdb.Grade) bool { return g.Collecting || g.Grading }) {
-		return nil, problem{http.StatusConflict, "a submission is still being graded or collected; try again in a moment"}
+		return nil, problem.New(http.StatusConflict, "a submission is still being graded or collected; try again in a moment")
 	}
 	return grades, err
 }

@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/submission"
 )
 
-var errNoFiles = problem{http.StatusNotFound, "there are no saved files for this assignment"}
+var errNoFiles = problem.New(http.StatusNotFound, "there are no saved files for this assignment")
 
 // filesOf returns a student's working directory as a zip file. A container packs it, because the hub unpacks nothing.
 func (h *hub) filesOf(ctx context.Context, s *student, a *assignment) ([]byte, error) {
@@ -59,11 +60,11 @@ func (h *hub) serveOwnFiles(w http.ResponseWriter, r *http.Request, s *student) 
 	a := h.assignment(number(r.PathValue("id")))
 	switch {
 	case a == nil || a.Deleted:
-		return nil, errNotFound
+		return nil, problem.ErrNotFound
 	case a.Exam:
-		return nil, problem{http.StatusForbidden, "only the staff can download the files of an exam"}
+		return nil, problem.New(http.StatusForbidden, "only the staff can download the files of an exam")
 	case h.phaseFor(s, a.ID) != classdb.Opened && h.hasRunningExam(s):
-		return nil, problem{http.StatusForbidden, "the files of a closed assignment are unavailable during an exam"}
+		return nil, problem.New(http.StatusForbidden, "the files of a closed assignment are unavailable during an exam")
 	}
 	return nil, h.sendFiles(w, r, s, a)
 }
@@ -71,7 +72,7 @@ func (h *hub) serveOwnFiles(w http.ResponseWriter, r *http.Request, s *student) 
 func (h *hub) serveStudentFiles(w http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
 	s := h.student(number(r.PathValue("student")))
 	if s == nil {
-		return nil, errNotFound
+		return nil, problem.ErrNotFound
 	}
 	return nil, h.sendFiles(w, r, s, a)
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
+	"kuberow/walkthrough/classroom/hub/internal/tempfile"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/inspect/webui"
@@ -59,7 +61,7 @@ func (all *histories) serve(w http.ResponseWriter, r *http.Request) (any, error)
 			return nil, nil
 		}
 	}
-	return nil, problem{http.StatusNotFound, "this history was closed; open it again from the teacher's page"}
+	return nil, problem.New(http.StatusNotFound, "this history was closed; open it again from the teacher's page")
 }
 
 // openHistory redirects to the web UI for a student's submission, or without an assignment, for their current cluster.
@@ -74,7 +76,7 @@ func (h *hub) openHistory(w http.ResponseWriter, r *http.Request, s *student) (a
 	h.workers.Go(func() {
 		ctx, cancel := context.WithTimeout(h.ctx, historyLifetime)
 		defer cancel()
-		ready <- withFile("history.handin", file, func(path string) error {
+		ready <- tempfile.With("history.handin", file, func(path string) error {
 			return lab.Inspect(ctx, path, func(d *play.Desk, _ string) error {
 				ui := webui.New(ctx, webui.Config{Store: d.Cluster().Store(), SQL: d.Database(), Copy: true})
 				h.histories.add(history{id, ui.Handler(), cancel})
@@ -100,7 +102,7 @@ func (h *hub) historyOf(ctx context.Context, s *student, assignment, id int64) (
 		all, err := h.db.Submissions.Of(s.pair(assignment))
 		all = slices.DeleteFunc(all, func(one classdb.Submission) bool { return id != 0 && one.ID != id })
 		if err != nil || len(all) == 0 {
-			return nil, errors.Join(err, errNotFound)
+			return nil, errors.Join(err, problem.ErrNotFound)
 		}
 		_, file, err := h.db.Submissions.File(h.assignment(assignment).Counts.Choose(all))
 		return file, err
@@ -117,7 +119,7 @@ func (h *hub) historyOf(ctx context.Context, s *student, assignment, id int64) (
 	}
 	file, err := h.savedSubmission(ctx, s, h.assignment(assignment), "/exercise/history")
 	if err == nil && file == nil {
-		err = problem{http.StatusNotFound, "this student has no work in their current assignment yet"}
+		err = problem.New(http.StatusNotFound, "this student has no work in their current assignment yet")
 	}
 	return file, err
 }

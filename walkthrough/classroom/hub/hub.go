@@ -95,8 +95,6 @@ type hub struct {
 	students    []*student        // without the removed ones
 }
 
-var errShuttingDown = problem{http.StatusServiceUnavailable, "the class is shutting down"}
-
 // An EngineError is a failure to prepare the engines, which may lie with any field of [engine.Config].
 type EngineError struct{ error }
 

@@ -12,6 +12,7 @@ import (
 
 	"kuberow/walkthrough/classroom/hub/engine"
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -78,7 +79,7 @@ func (h *hub) launch(s *student, a *assignment) (*engine.Container, error) {
 	h.starting <- struct{}{}
 	defer func() { <-h.starting }()
 	if h.ctx.Err() != nil {
-		return nil, errShuttingDown
+		return nil, problem.ErrShuttingDown
 	}
 	if h.student(s.ID) != s {
 		return nil, errors.New("you are no longer in this class")

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
 // The practice of a closed lesson is a hidden assignment, which runs the lesson and has no grader. Work and hints are
@@ -32,7 +33,7 @@ func (h *hub) hasRunningExam(s *student) bool {
 func (h *hub) checkPractice(s *student, lesson *assignment) error {
 	switch {
 	case lesson == nil || lesson.Deleted:
-		return errNotFound
+		return problem.ErrNotFound
 	case lesson.Kind != lessonKind || h.now() < lesson.OpensAt || h.phaseFor(s, lesson.ID) != classdb.Closed:
 		return errors.New("only a lesson that has closed can be practiced")
 	case h.hasRunningExam(s):

@@ -4,13 +4,15 @@ import (
 	"errors"
 	"net/http"
 	"time"
+
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
 const engineCheckInterval = 3 * time.Second
 
 // A student's page keeps trying after these, because an exam's time may be running.
 var (
-	errNoEngine   = problem{http.StatusServiceUnavailable, "the container engine is unreachable"}
+	errNoEngine   = problem.New(http.StatusServiceUnavailable, "the container engine is unreachable")
 	errNotStarted = errors.New("the container could not be started; the teacher's terminal shows why")
 )
 

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/submission"
@@ -55,9 +56,9 @@ func (h *hub) enroll(name, login string) (*student, error) {
 		return nil, errors.New("this name has already joined or is on the roster; " +
 			"if it is yours, ask the teacher for your personal link")
 	case !enrolling:
-		return nil, problem{http.StatusForbidden, "enrollment is closed"}
+		return nil, problem.New(http.StatusForbidden, "enrollment is closed")
 	case h.checkRoom(1) != nil:
-		return nil, problem{http.StatusForbidden, "the class is full"}
+		return nil, problem.New(http.StatusForbidden, "the class is full")
 	}
 	if err := h.putMember(classdb.Member{Person: p}); err != nil {
 		return nil, err
@@ -86,7 +87,7 @@ func (h *hub) putMember(m classdb.Member) (err error) {
 // storeMembers stores all of the valid members or none, and admits those who are not in the class. It needs h.roster.
 func (h *hub) storeMembers(changed []classdb.Member) error {
 	if h.ctx.Err() != nil {
-		return errShuttingDown
+		return problem.ErrShuttingDown
 	}
 	rows, err := h.db.People.PutMembers(changed, h.firstAssignment(&student{}))
 	if err != nil {
@@ -137,7 +138,7 @@ func (h *hub) restore(id int64) error {
 	}
 	i := slices.IndexFunc(all, func(m classdb.Member) bool { return m.ID == id && m.Removed })
 	if i < 0 {
-		return errNotFound
+		return problem.ErrNotFound
 	}
 	return h.putMember(all[i])
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/web"
 	"kuberow/walkthrough/manual"
@@ -24,20 +25,12 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-
 // handler returns a value to send as JSON, or nil if it has responded itself or has nothing to say.
 type handler func(http.ResponseWriter, *http.Request) (any, error)
 
-// problem is an error with a status other than 400.
-type problem struct {
-	status int
-	text   string
-}
-
-func (p problem) Error() string { return p.text }
-
 func (f handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	value, err := f(w, r)
 	if err != nil {
 		status := http.StatusBadRequest
-		if p, ok := errors.AsType[problem](err); ok {
-			status = p.status
+		if p, ok := errors.AsType[problem.Error](err); ok {
+			status = p.Status
 		} else if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 			status = http.StatusRequestEntityTooLarge
 		}
@@ -87,9 +80,9 @@ func (h *hub) join(w http.ResponseWriter, r *http.Request) (any, error) {
 	}
 	switch err := h.gate.CheckCode(r, form.Code); {
 	case errors.Is(err, signin.ErrTooManyCodes):
-		return nil, problem{http.StatusTooManyRequests, err.Error()}
+		return nil, problem.New(http.StatusTooManyRequests, err.Error())
 	case err != nil:
-		return nil, problem{http.StatusForbidden, err.Error()}
+		return nil, problem.New(http.StatusForbidden, err.Error())
 	}
 	s, err := h.enroll(form.Name, h.gate.Proxy.User(r))
 	if err == nil {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/internal/lms"
 )
@@ -59,7 +60,7 @@ func (h *hub) addAssistantRoutes(teacher staffRoutes) {
 		teacher.add(method, "assistants/{id}/"+name, func(_ http.ResponseWriter, r *http.Request) (any, error) {
 			s := h.gate.FindStaff(func(s classdb.Staff) bool { return s.ID == number(r.PathValue("id")) })
 			if s == nil || s.IsTeacher() {
-				return nil, errNotFound
+				return nil, problem.ErrNotFound
 			}
 			return serve(s)
 		})

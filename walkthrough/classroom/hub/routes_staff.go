@@ -1,9 +1,13 @@
 package hub
 
-import "net/http"
+import (
+	"net/http"
 
-var errNotStaff = problem{http.StatusUnauthorized,
-	"open the teacher's link, which kuberow class serve prints, or your assistant's link"}
+	"kuberow/walkthrough/classroom/hub/internal/problem"
+)
+
+var errNotStaff = problem.New(http.StatusUnauthorized,
+	"open the teacher's link, which kuberow class serve prints, or your assistant's link")
 
 // staffRoutes adds routes below /api/teacher/, and checks who requests them.
 type staffRoutes struct {
@@ -20,14 +24,14 @@ func (routes staffRoutes) add(method, path string, serve handler) {
 		who := routes.hub.gate.StaffOf(r)
 		if user := routes.hub.gate.Proxy.User(r); who == nil && user != "" {
 			// A redirect to the provider can drop the fragment, which holds the key.
-			return nil, problem{errNotStaff.status, "you are signed in as " + user + "; if you are on the staff, now " +
-				errNotStaff.text + ", even if you opened it before signing in"}
+			return nil, problem.New(errNotStaff.Status, "you are signed in as "+user+"; if you are on the staff, now "+
+				errNotStaff.Text+", even if you opened it before signing in")
 		}
 		if who == nil {
 			return nil, errNotStaff
 		}
 		if !who.IsTeacher() && !routes.assistants {
-			return nil, problem{http.StatusForbidden, "only the teacher can do this"}
+			return nil, problem.New(http.StatusForbidden, "only the teacher can do this")
 		}
 		defer routes.hub.gate.Streams.Track(r, who.Key)()
 		return serve(w, r)
@@ -40,7 +44,7 @@ func (routes staffRoutes) forStudent(method, name string, serve handlerFor[*stud
 		if s := routes.hub.student(number(r.PathValue("id"))); s != nil {
 			return serve(w, r, s)
 		}
-		return nil, errNotFound
+		return nil, problem.ErrNotFound
 	})
 }
 
@@ -49,7 +53,7 @@ func (routes staffRoutes) forAssignment(method, name string, serve handlerFor[*a
 		if a := routes.hub.assignment(number(r.PathValue("id"))); a != nil && a.ID != playgroundID && !a.Deleted {
 			return serve(w, r, a)
 		}
-		return nil, errNotFound
+		return nil, problem.ErrNotFound
 	})
 }
 
@@ -59,6 +63,6 @@ func (routes staffRoutes) forGrade(method, name string, serve func(*http.Request
 		if s := routes.hub.student(number(r.PathValue("student"))); s != nil {
 			return serve(r, s, a)
 		}
-		return nil, errNotFound
+		return nil, problem.ErrNotFound
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/web"
 	"kuberow/walkthrough/classroom/hub/workspace"
@@ -85,12 +86,12 @@ func (h *hub) linkOf(s *student) string { return h.URL.String() + "#" + h.curren
 // admit limits the rate and number of one student's requests. s may be nil.
 func admit(r *http.Request, s *student) (done func(), err error) {
 	if s == nil {
-		return nil, problem{http.StatusUnauthorized, "join the class first"}
+		return nil, problem.New(http.StatusUnauthorized, "join the class first")
 	}
 	select {
 	case s.slots <- struct{}{}:
 	default:
-		return nil, problem{http.StatusTooManyRequests, "too many requests; close some of this class's tabs"}
+		return nil, problem.New(http.StatusTooManyRequests, "too many requests; close some of this class's tabs")
 	}
 	_ = s.requests.Wait(r.Context()) // fails only if the client is gone
 	return func() { <-s.slots }, nil
@@ -122,7 +123,7 @@ func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route 
 		solved = s.status.Solved
 	})
 	if running == nil {
-		return problem{http.StatusServiceUnavailable, "your container is not running"}
+		return problem.New(http.StatusServiceUnavailable, "your container is not running")
 	}
 	if err := running.checkAssignment(r); err != nil {
 		return err
@@ -130,15 +131,15 @@ func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route 
 	switch a := h.assignment(running.assignment); {
 	case !strings.HasPrefix(route, "page/"):
 	case a.Exam: // the ripple reads the whole database
-		return problem{http.StatusForbidden, "an exam has no ripple"}
+		return problem.New(http.StatusForbidden, "an exam has no ripple")
 	case a.exercise.Traits().Unaided != "" && !solved: // its findings would be a hint that nothing records
-		return problem{http.StatusForbidden, "a drill has no ripple until it is solved"}
+		return problem.New(http.StatusForbidden, "a drill has no ripple until it is solved")
 	}
 	target := "/exercise/" + route + "?" + r.URL.Query().Encode()
 	if route != "page/feed" {
 		response, err := running.Call(r.Context(), r.Method, target, body, maxResponseBytes)
 		if err != nil {
-			return problem{http.StatusConflict, err.Error()}
+			return problem.New(http.StatusConflict, err.Error())
 		}
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(response)

@@ -9,9 +9,8 @@ import (
 
 	"kuberow/walkthrough/classroom/exercise"
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
-
-var errNotFound = problem{http.StatusNotFound, "not found; reload the page"}
 
 func (h *hub) addTeacherRoutes(mux *http.ServeMux) {
 	teacher := staffRoutes{hub: h, mux: mux}
@@ -164,7 +163,7 @@ func requestedAssignment(r *http.Request) (*assignment, error) {
 	}
 	name, err := exercise.Parse(text)
 	if err != nil {
-		return nil, problem{http.StatusNotFound, err.Error()}
+		return nil, problem.New(http.StatusNotFound, err.Error())
 	}
 	return builtIn(r.Context(), name)
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"kuberow/walkthrough/classroom/hub/engine"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
 // run is a connection to a student's container.
@@ -21,8 +22,8 @@ type run struct {
 }
 
 var (
-	errStopping        = problem{http.StatusServiceUnavailable, "the container is stopping; try again"}
-	errOtherAssignment = problem{http.StatusConflict, "another assignment has been opened meanwhile"}
+	errStopping        = problem.New(http.StatusServiceUnavailable, "the container is stopping; try again")
+	errOtherAssignment = problem.New(http.StatusConflict, "another assignment has been opened meanwhile")
 )
 
 func (r *run) admit(method string) error {
@@ -43,7 +44,7 @@ func (r *run) checkAssignment(request *http.Request) error {
 	isSave := request.Method == http.MethodPost && request.URL.Path == "/api/file"
 	switch {
 	case named == "" && isSave:
-		return problem{http.StatusBadRequest, "the save names no assignment; copy your text, and reload the page"}
+		return problem.New(http.StatusBadRequest, "the save names no assignment; copy your text, and reload the page")
 	case named != "" && number(named) != r.assignment:
 		return errOtherAssignment
 	}

@@ -6,9 +6,10 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
-var errClosed = problem{http.StatusConflict, "this assignment has closed"}
+var errClosed = problem.New(http.StatusConflict, "this assignment has closed")
 
 // now returns the time of the grade record, in Unix seconds.
 func (h *hub) now() int64 {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"kuberow/internal/base/screen"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 )
 
@@ -19,7 +20,7 @@ func (h *hub) login(w http.ResponseWriter, r *http.Request) (any, error) {
 	}
 	if form.Role == signin.Teacher {
 		if err := h.gate.CheckSwitch(r, form.Key); err != nil {
-			return nil, problem{http.StatusConflict, err.Error()}
+			return nil, problem.New(http.StatusConflict, err.Error())
 		}
 	}
 	s := h.studentWith(form.Key)
@@ -29,7 +30,7 @@ func (h *hub) login(w http.ResponseWriter, r *http.Request) (any, error) {
 	case form.Role == signin.Student && user != "" && h.studentOf(r) == nil:
 		return nil, h.rejectStranger(user)
 	case form.Role == signin.Student && user != "" && s != h.studentOf(r):
-		return nil, problem{http.StatusForbidden, "this link is not that of " + user + ", as whom you are signed in"}
+		return nil, problem.New(http.StatusForbidden, "this link is not that of "+user+", as whom you are signed in")
 	case s != nil && form.Role == signin.Student && s == h.studentOf(r): // keep the cookie, which may be remembered
 		return nil, nil
 	case form.Role == signin.Teacher && (form.Key == "" || h.gate.StaffWith(form.Key) != nil),
@@ -37,7 +38,7 @@ func (h *hub) login(w http.ResponseWriter, r *http.Request) (any, error) {
 		h.gate.SetKey(w, r, form.Role, form.Key, form.Role == signin.Teacher)
 		return nil, nil
 	}
-	return nil, problem{http.StatusForbidden, "this link is not valid for this class"}
+	return nil, problem.New(http.StatusForbidden, "this link is not valid for this class")
 }
 
 func (h *hub) studentWith(key string) *student {
@@ -56,6 +57,6 @@ func (h *hub) studentOf(r *http.Request) *student {
 func (h *hub) rejectStranger(login string) error {
 	login = screen.Cut(screen.Plain(login), 200)
 	h.gate.Strangers.Add(login)
-	return problem{http.StatusUnauthorized, fmt.Sprintf("you are signed in as %s, but that login is not on the "+
-		"roster; if your teacher has enrolled you, ask them to enter it there", login)}
+	return problem.New(http.StatusUnauthorized, fmt.Sprintf("you are signed in as %s, but that login is not on the "+
+		"roster; if your teacher has enrolled you, ask them to enter it there", login))
 }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -165,7 +166,7 @@ func (h *hub) serveTeacherSocket(w http.ResponseWriter, r *http.Request, s *stud
 	var running *run
 	h.locked(func() { running = s.run })
 	if running == nil {
-		return nil, problem{http.StatusConflict, "this student's container is not running"}
+		return nil, problem.New(http.StatusConflict, "this student's container is not running")
 	}
 	if c := h.upgrade(w, r); c != nil {
 		h.relay(c, s, running, &s.watchers, func(context.Context, int, []byte) {})

@@ -6,14 +6,15 @@ import (
 	"io"
 	"net/http"
 
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
 var (
-	errNoContainer = problem{http.StatusServiceUnavailable, "your container is not running"}
+	errNoContainer = problem.New(http.StatusServiceUnavailable, "your container is not running")
 	// A container outlives a killed hub, and keeps the program of the hub that started it.
-	errOldContainer = problem{http.StatusConflict, "your container does not offer this; " +
-		"if the class was just upgraded, choose Restart under your name, which keeps your work"}
+	errOldContainer = problem.New(http.StatusConflict, "your container does not offer this; "+
+		"if the class was just upgraded, choose Restart under your name, which keeps your work")
 )
 
 // workbenchRoutes adds the routes for the tools around a student's terminal.
@@ -51,24 +52,24 @@ func (h *hub) callExercise(r *http.Request, s *student, method, route string, bo
 	return response, nil
 }
 
-func containerProblem(err error) problem {
-	if p, ok := errors.AsType[problem](err); ok { // the hub itself refused
+func containerProblem(err error) problem.Error {
+	if p, ok := errors.AsType[problem.Error](err); ok { // the hub itself refused
 		return p
 	}
 	switch refusal, _ := errors.AsType[workspace.Refusal](err); refusal.Status {
 	case http.StatusNotFound:
 		return errOldContainer
 	case http.StatusPreconditionFailed: // the page asks before it replaces the file
-		return problem{refusal.Status, refusal.Text}
+		return problem.New(refusal.Status, refusal.Text)
 	}
-	return problem{http.StatusConflict, err.Error()}
+	return problem.New(http.StatusConflict, err.Error())
 }
 
 func (h *hub) uploadFile(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
 	data, err := io.ReadAll(r.Body)
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		text := fmt.Sprintf("the file is larger than %d MiB", workspace.MaxTransferBytes>>20)
-		return nil, problem{http.StatusRequestEntityTooLarge, text}
+		return nil, problem.New(http.StatusRequestEntityTooLarge, text)
 	} else if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
@@ -59,7 +60,7 @@ func (h *hub) serveApplication(w http.ResponseWriter, r *http.Request) (any, err
 	}
 	defer done()
 	if outsideItsFrame(r) {
-		return nil, problem{http.StatusForbidden, "an application opens only in the Application tab of its student"}
+		return nil, problem.New(http.StatusForbidden, "an application opens only in the Application tab of its student")
 	}
 	h.confineApplication(w.Header(), r.Host, "app/"+token+"/")
 	if r.Method == http.MethodOptions { // the browser asks whether the sandbox may send a request
@@ -110,12 +111,12 @@ func applicationRequest(r *http.Request) (workspace.AppRequest, error) {
 
 func writeApplication(w http.ResponseWriter, request workspace.AppRequest, response workspace.AppResponse) error {
 	if response.Status < 200 || response.Status > 599 {
-		return problem{http.StatusBadGateway, fmt.Sprintf("this tab cannot show the status %d", response.Status)}
+		return problem.New(http.StatusBadGateway, fmt.Sprintf("this tab cannot show the status %d", response.Status))
 	}
 	if response.Location != "" {
 		to, err := url.Parse(response.Location)
 		if err != nil {
-			return problem{http.StatusBadGateway, "the application redirects to an invalid address"}
+			return problem.New(http.StatusBadGateway, "the application redirects to an invalid address")
 		}
 		// Resolving the decoded path removes every "..", however it was spelled.
 		root := url.URL{Path: "/"}

@@ -14,6 +14,7 @@ import (
 
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
 var imageTypes = map[string]string{
@@ -40,7 +41,7 @@ func (h *hub) serveImage(_ http.ResponseWriter, r *http.Request, s *student) (an
 // in the task, because another one may show them. Otherwise they have all files anyway.
 func (a *assignment) image(ctx context.Context, address string) (string, error) {
 	name := imageName(address)
-	missing := problem{http.StatusNotFound, fmt.Sprintf("the assignment has no image %q", address)}
+	missing := problem.New(http.StatusNotFound, fmt.Sprintf("the assignment has no image %q", address))
 	mediaType := imageTypes[strings.ToLower(path.Ext(name))]
 	if a.Source == nil || mediaType == "" {
 		return "", missing

@@ -33,7 +33,7 @@ func (h *hub) serveSecondSocket(w http.ResponseWriter, r *http.Request, s *stude
 		})
 	}()
 	if err := c.showTerminal(ctx, running, workspace.Second); err != nil {
-		_ = c.sendView(view{Warning: containerProblem(err).text})
+		_ = c.sendView(view{Warning: containerProblem(err).Text})
 	}
 	c.end(interrupted)
 	return nil, nil
