@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -24,8 +25,8 @@ func session(t *testing.T, command Config, use func(*course)) {
 	h, err := openWithoutEngine(t.Context(), command)
 	check(t, err)
 	defer func() { check(t, h.db.Close()) }()
-	check(t, h.assignWaiting())
-	check(t, h.gradePending())
+	check(t, h.course.AssignWaiting(h.ctx, h.arguments))
+	check(t, h.grader.GradePending(h.ctx))
 	use(&course{hub: h, t: t})
 }
 
@@ -37,9 +38,7 @@ func (c *course) logged(want string) {
 }
 
 func (c *course) upload(dir string) *httptest.ResponseRecorder {
-	source, err := readSource(dir)
-	check(c.t, err)
-	return c.asStaff(c.key(), "POST assignments?settings={}&name="+filepath.Base(dir)+".zip", string(source))
+	return c.asStaff(c.key(), "POST assignments?settings={}&name="+filepath.Base(dir)+".zip", string(zipOf(c.t, dir)))
 }
 
 func writeLab(t *testing.T, dir, title string) string {
@@ -54,7 +53,7 @@ func expectTitles(t *testing.T, argument, want string) {
 	t.Helper()
 	session(t, Config{Assign: []string{argument}}, func(c *course) {
 		var got []string
-		for _, a := range c.graded() {
+		for _, a := range c.course.Graded() {
 			got = append(got, a.Title)
 		}
 		if strings.Join(got, ", ") != want {
@@ -99,10 +98,10 @@ func appendLine(t *testing.T, path string) {
 // expectFiles starts the class with an argument. The assignment must then have the files of the folder want.
 func expectFiles(t *testing.T, argument, want, log string) {
 	t.Helper()
-	folder, err := parseAssignment(t.Context(), want)
+	folder, err := coursework.Parse(t.Context(), want)
 	check(t, err)
 	session(t, Config{Assign: []string{argument}}, func(c *course) {
-		if c.assignment(2).checksum != folder.checksum {
+		if c.course.Get(2).LabVersion() != folder.LabVersion() {
 			t.Errorf("%s: the assignment differs from %s; the log:\n%s", argument, want, c.Log)
 		}
 		c.logged(log)
@@ -203,7 +202,7 @@ func TestQueriesMustCompile(t *testing.T) {
 		dir := writeLab(t, filepath.Join(t.TempDir(), "week"), "Pods")
 		check(t, os.WriteFile(filepath.Join(dir, one.file), []byte(one.query), 0o600))
 		expect(t, c.upload(dir), one.status, one.want)
-		if assigned := len(c.graded()) > 0; assigned != (one.status == 200) {
+		if assigned := len(c.course.Graded()) > 0; assigned != (one.status == 200) {
 			t.Errorf("%s: assigned is %t", one.query, assigned)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 func TestALabWithoutACheckHidesItsScores(t *testing.T) {
 	h := newHub(t, "revision-audit", "repair", "2")
-	for _, a := range h.graded() {
+	for _, a := range h.course.Graded() {
 		if a.Released == (a.Name == "revision-audit") {
 			t.Errorf("%s shows its scores: %t", a.Name, a.Released)
 		}
@@ -20,7 +20,7 @@ func TestALabWithoutACheckHidesItsScores(t *testing.T) {
 
 	expect(t, h.send(assign+"/2/settings", `{"released": true}`, teacher...), 200, "")
 	expect(t, h.send(assign+"?name=revision-audit", "", teacher...), 200, "")
-	if !h.assignment(2).Released {
+	if !h.course.Get(2).Released {
 		t.Error("assigning the lab again hid the released scores")
 	}
 }

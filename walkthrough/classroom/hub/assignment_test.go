@@ -16,6 +16,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/object"
 
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/lesson"
@@ -30,17 +31,17 @@ func TestHubAndGraderAcceptEachOthersNames(t *testing.T) {
 		for _, text := range spellings {
 			expect(t, h.send("POST /api/teacher/assignments?name="+text, "", h.cookie(signin.Teacher, h.key())...), 200, "")
 		}
-		if len(h.assignments) != 2 {
-			t.Fatalf("%v became %d assignments, want one and the playground", spellings, len(h.assignments))
+		if len(h.course.All()) != 2 {
+			t.Fatalf("%v became %d assignments, want one and the playground", spellings, len(h.course.All()))
 		}
-		a := h.assignments[1]
+		a := h.course.All()[1]
 		for _, text := range spellings {
 			e, err := exercise.OpenToGrade(t.Context(), text)
 			check(t, err)
 			grader, err := e.Grader()
 			check(t, err)
-			if grader.Name != a.grader.Name || e.Title() != a.Title {
-				t.Errorf("%s: the hub assigns %s, and the grader expects %s", text, a.grader.Name, grader.Name)
+			if grader.Name != a.Grader.Name || e.Title() != a.Title {
+				t.Errorf("%s: the hub assigns %s, and the grader expects %s", text, a.Grader.Name, grader.Name)
 			}
 		}
 	}
@@ -55,7 +56,7 @@ func TestHubAndGraderRejectNamesAlike(t *testing.T) {
 		"999": "lesson 999 not found", "lesson-999": "lesson 999 not found",
 		"drill:": "invalid name", "drill-a b": "invalid name",
 	} {
-		_, hubErr := parseAssignment(t.Context(), text)
+		_, hubErr := coursework.Parse(t.Context(), text)
 		_, graderErr := exercise.OpenToGrade(t.Context(), text)
 		if !strings.Contains(fmt.Sprint(hubErr), want) || fmt.Sprint(hubErr) != fmt.Sprint(graderErr) {
 			t.Errorf("%q, want %s:\nthe hub:    %v\nthe grader: %v", text, want, hubErr, graderErr)
@@ -73,14 +74,14 @@ func TestOwnLessonMayHaveABuiltInName(t *testing.T) {
 	check(t, lesson.Create("4"))
 	check(t, os.Mkdir("lesson-5", 0o700)) // for submissions
 	var got []string
-	for _, a := range newHub(t, "./lesson-3", "lesson-4", "lesson-5").assignments[1:] {
+	for _, a := range newHub(t, "./lesson-3", "lesson-4", "lesson-5").course.All()[1:] {
 		got = append(got, fmt.Sprint(a.Name, " own=", a.Source != nil))
 	}
 	if want := "[lesson-3 own=true 4 own=false 5 own=false]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
 	for _, text := range []string{"lesson-3", "4"} {
-		if _, err := parseAssignment(t.Context(), text); !strings.Contains(fmt.Sprint(err), "write ./"+text) {
+		if _, err := coursework.Parse(t.Context(), text); !strings.Contains(fmt.Sprint(err), "write ./"+text) {
 			t.Errorf("%s could be either lesson, but the error is %v", text, err)
 		}
 	}
@@ -101,7 +102,7 @@ func TestHubAndGraderReadAGitRepository(t *testing.T) {
 	check(t, err)
 
 	address := "file://" + filepath.ToSlash(dir)
-	a, err := parseAssignment(t.Context(), address)
+	a, err := coursework.Parse(t.Context(), address)
 	check(t, err)
 	e, err := exercise.OpenToGrade(t.Context(), address)
 	check(t, err)
@@ -113,20 +114,20 @@ func TestHubAndGraderReadAGitRepository(t *testing.T) {
 func TestErrorsHideThePasswordOfAGitURL(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
-	_, err := parseAssignment(t.Context(), strings.Replace(server.URL, "//", "//user:hunter2@", 1)+"/lab.git")
+	_, err := coursework.Parse(t.Context(), strings.Replace(server.URL, "//", "//user:hunter2@", 1)+"/lab.git")
 	if err == nil || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("got %v, want an error without the password", err)
 	}
 }
 
 func TestOnlyExportsNumberLessons(t *testing.T) {
-	a := newHub(t, "55").assignments[1]
+	a := newHub(t, "55").course.All()[1]
 	shown, err := json.Marshal(a)
 	check(t, err)
 	if !strings.Contains(string(shown), `"name":"55"`) || !strings.Contains(string(shown), `"title":"Lesson: `) {
 		t.Errorf("the pages get %s", shown)
 	}
-	if headings := a.headings(); headings[0] != "lesson-55" || !strings.HasPrefix(headings[1], "Lesson 55: ") {
-		t.Errorf("a gradebook's column can have the headings %q", headings)
+	if got := headings(a); got[0] != "lesson-55" || !strings.HasPrefix(got[1], "Lesson 55: ") {
+		t.Errorf("a gradebook's column can have the headings %q", got)
 	}
 }

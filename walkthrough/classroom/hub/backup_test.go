@@ -1,7 +1,6 @@
 package hub
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -100,7 +99,7 @@ func TestRestoreIsNoLostContainer(t *testing.T) {
 		if left := restored.containers(); left != nil {
 			t.Errorf("the backup claims the containers %q", left)
 		}
-		check(t, restored.abandon(ada, interrupted, errors.New("it crashed")))
+		check(t, restored.db.Work.LoseContainer(ada.Pair(ada.workspace.State().Assignment)))
 		expect(t, restored.as(ada, "GET /api/view", ""), 200, `"times":2,"backup":false`)
 	})
 }

@@ -22,7 +22,7 @@ func finishedSemester(b *testing.B, students int) (h *hub, gradebook string) {
 	})
 	check(b, err)
 	b.Cleanup(func() { check(b, h.db.Close()) })
-	check(b, h.assignWaiting())
+	check(b, h.course.AssignWaiting(h.ctx, h.arguments))
 	h.db.SQLForTests().MustExec(`WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < ?)
 		INSERT INTO student (name, login, key, assignment, active_at) SELECT 'Student ' || i, 's' || i, i, 1, 1 FROM n;
 		INSERT INTO record (student, assignment, started, started_at)
@@ -34,7 +34,7 @@ func finishedSemester(b *testing.B, students int) (h *hub, gradebook string) {
 	check(b, h.loadStudents())
 	gradebook = "Name,Login\n"
 	for _, s := range h.students {
-		gradebook += fmt.Sprintf("%s,%s\n", s.Name, s.Login)
+		gradebook += fmt.Sprintf("%s,%s\n", s.Name(), s.Person().Login)
 	}
 	return h, gradebook
 }

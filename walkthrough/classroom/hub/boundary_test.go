@@ -8,11 +8,14 @@ import (
 	"testing"
 )
 
-func TestOnlyClassDBRunsSQL(t *testing.T) {
+func TestPackagesKeepToTheirJobs(t *testing.T) {
 	for dir, forbidden := range map[string][]string{
-		".":                {"sql"},
-		"internal/signin":  {"sql", "hub/engine", "hub/workspace"},
-		"internal/classdb": {"net/http", "classroom/hub", "classroom/exercise", "classroom/lab", "docker"},
+		".":                   {"sql"},
+		"internal/coursework": {"sql", "hub/engine", "internal/workspaces", "internal/grading", "internal/signin"},
+		"internal/grading":    {"sql", "net/http", "hub/engine", "internal/workspaces", "internal/signin"},
+		"internal/workspaces": {"sql", "internal/grading", "internal/signin"},
+		"internal/signin":     {"sql", "hub/engine", "hub/workspace"},
+		"internal/classdb":    {"net/http", "classroom/hub", "classroom/exercise", "classroom/lab", "docker"},
 	} {
 		pkg, err := build.ImportDir(dir, 0)
 		check(t, err)

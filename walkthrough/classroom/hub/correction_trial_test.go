@@ -4,8 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 func TestCorrectionMustGradeStoredWork(t *testing.T) {
@@ -30,7 +28,7 @@ func TestCorrectionMustGradeStoredWork(t *testing.T) {
 		{"3 AS points, false AS passed", 200, "", "0"},
 	} {
 		upload(one.columns, one.status, one.want)
-		check(t, c.gradePending())
+		check(t, c.grader.GradePending(c.ctx))
 		c.exports("grades.csv", "Ada", map[string]string{"points": one.points})
 	}
 
@@ -40,20 +38,4 @@ func TestCorrectionMustGradeStoredWork(t *testing.T) {
 	upload("'two' AS points", 200, "")
 	check(t, c.store(c.ada.ID, 2, work, false))
 	upload("'three' AS points", 200, "")
-}
-
-func TestTrialSampleSpansTheScores(t *testing.T) {
-	for size := 1; size < 40; size++ {
-		grades := []classdb.Grade{{}, {Counted: classdb.Submission{ID: 1, Graded: true}}}
-		for i := range size {
-			grades = append(grades, classdb.Grade{Counted: classdb.Submission{ID: 1, Points: float64(size - i), Maximum: 40}})
-		}
-		seen := map[int]bool{}
-		for _, g := range trialSample(grades) {
-			seen[int(g.Counted.Points)] = true
-		}
-		if len(seen) != min(size, trialSize) || seen[0] || !seen[1] || !seen[size] {
-			t.Errorf("the sample of the scores 1 to %d is %v", size, seen)
-		}
-	}
 }

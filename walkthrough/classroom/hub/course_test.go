@@ -68,6 +68,11 @@ func (c *course) skipMarks() *course {
 	return c
 }
 
+// store adds a submission, as a workspace does.
+func (c *course) store(student, assignment int64, file []byte, collected bool) error {
+	return c.db.Submissions.Add(classdb.Pair{Student: student, Assignment: assignment}, collected, file)
+}
+
 func (c *course) setTime(utc string) {
 	now, err := classdb.ParseLocalTime(utc, "UTC")
 	check(c.t, err)
@@ -94,7 +99,7 @@ func (c *course) rejects(line, body, reason string) {
 }
 
 func (c *course) as(s *student, line, body string) *httptest.ResponseRecorder {
-	return c.send(line, body, c.cookie(signin.Student, c.currentKey(s))...)
+	return c.send(line, body, c.cookie(signin.Student, s.currentKey())...)
 }
 
 // exports compares columns of a student's first row in a CSV file.

@@ -32,7 +32,7 @@ func TestFirstTextIsAcceptedWhileOnlyProseDiffers(t *testing.T) {
 		h, err := openWithoutEngine(t.Context(), Config{File: "class.db", Assign: assign, Log: io.Discard})
 		check(t, err)
 		check(t, h.db.Close())
-		return h.assignments[1].earlierText
+		return workOf(t, h.course.All()[1]).EarlierText
 	}
 	if got := earlierText("week") + earlierText("week"); got != "" {
 		t.Errorf("an unedited lesson has the earlier text %s", got)
@@ -68,8 +68,7 @@ func TestTeacherIsWarnedOfARestart(t *testing.T) {
 		{"$ kubectl apply", "$ kubectl create", true},
 	} {
 		replaceInFile(t, filepath.Join("week", "README.md"), edit.from, edit.to)
-		source, err := readSource("week")
-		check(t, err)
+		source := zipOf(t, "week")
 		response, err := h.addAssignment(nil, httptest.NewRequest("POST", "/?name=week.zip", bytes.NewReader(source)))
 		check(t, err)
 		for _, text := range []string{fmt.Sprint(response), log.String()} {

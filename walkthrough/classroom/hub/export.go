@@ -13,17 +13,20 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
+	"kuberow/walkthrough/classroom/hub/internal/grading"
 	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/submission"
 )
 
 // settledGrades returns everyone's grades for some assignments, unless one is about to change.
-func (h *hub) settledGrades(assignments ...*assignment) ([]classdb.Grade, error) {
-	h.awaitMaxima(assignments)
+func (h *hub) settledGrades(assignments ...*coursework.Assignment) ([]classdb.Grade, error) {
+	h.maxima.Await(h.ctx, assignments)
 	grades, err := h.grades(assignments, h.everyone()...)
 	if slices.ContainsFunc(grades, func(g classdb.Grade) bool { return g.Collecting || g.Grading }) {
-		return nil, problem.New(http.StatusConflict, "a submission is still being graded or collected; try again in a moment")
+		return nil, problem.New(http.StatusConflict,
+			"a submission is still being graded or collected; try again in a moment")
 	}
 	return grades, err
 }
@@ -34,7 +37,7 @@ func (h *hub) compared(grades []classdb.Grade) (_ *lab.Class, err error) {
 	for _, g := range grades {
 		result := lab.Handin{Refused: "no submission"}
 		if g.Counted.ID != 0 {
-			if result, err = h.result(g.Counted); err != nil {
+			if result, err = grading.ResultOf(h.db, g.Counted); err != nil {
 				return nil, err
 			}
 		}
@@ -59,7 +62,7 @@ var recordHeadings = []string{
 	"hints", "solutions viewed", "restarts", "automatic points", "comment", "graded by",
 }
 
-func recordCells(g classdb.Grade, a *assignment) []string {
+func recordCells(g classdb.Grade, a *coursework.Assignment) []string {
 	return []string{
 		g.Person.Email, g.Person.Login, g.Person.Number, g.Status(),
 		a.FormatTime(g.Record.StartedAt), a.FormatTime(g.ReceivedAt), a.FormatTime(g.Deadline),
@@ -71,7 +74,7 @@ func recordCells(g classdb.Grade, a *assignment) []string {
 // causeHeadings come last in both exports, so that the other columns keep their positions.
 var causeHeadings = []string{"score changed at", "score changed by", "work restored"}
 
-func (h *hub) causeCells(g classdb.Grade, a *assignment) ([]string, error) {
+func (h *hub) causeCells(g classdb.Grade, a *coursework.Assignment) ([]string, error) {
 	changes, err := h.db.Grades.Changes(g.Pair)
 	var last classdb.ScoreChange
 	if len(changes) > 0 {
@@ -88,7 +91,7 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 		[]string{"copies", "not graded because", "notes"},
 		causeHeadings,
 	)}
-	assignments := h.graded()
+	assignments := h.course.Graded()
 	all, err := h.settledGrades(assignments...)
 	if err != nil {
 		return nil, err
@@ -111,7 +114,7 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 				whyNoScore = ""
 			}
 			rows = append(rows, slices.Concat(
-				[]string{g.Person.Name, a.grader.Name},
+				[]string{g.Person.Name, a.Grader.Name},
 				formatScore(g.Points, g.Maximum),
 				recordCells(g, a),
 				[]string{lab.Cell(result.Copies...), whyNoScore, lab.Cell(result.Notes...)},
@@ -125,7 +128,7 @@ func (h *hub) exportAll(w http.ResponseWriter, _ *http.Request) (any, error) {
 var errNoSubmission = errors.New("nobody has submitted this assignment yet")
 
 // exportAssignment sends the columns of kuberow lab grade --csv, followed by those of the record.
-func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assignment) (any, error) {
+func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *coursework.Assignment) (any, error) {
 	grades, err := h.settledGrades(a)
 	if err != nil {
 		return nil, err
@@ -171,8 +174,8 @@ func (h *hub) exportAssignment(w http.ResponseWriter, _ *http.Request, a *assign
 func (h *hub) exportLinks(w http.ResponseWriter, _ *http.Request) (any, error) {
 	rows := [][]string{{"name", "email", "login", "id", "link"}}
 	for _, s := range h.everyone() {
-		link := h.linkOf(s)
-		h.locked(func() { rows = append(rows, []string{s.Name, s.Email, s.Login, s.Number, link}) })
+		p := s.Person()
+		rows = append(rows, []string{p.Name, p.Email, p.Login, p.Number, h.linkOf(s)})
 	}
 	return nil, sendCSV(w, rows)
 }
@@ -189,7 +192,7 @@ func sendCSV(w http.ResponseWriter, rows [][]string) error {
 }
 
 // writeSubmissions writes those that count as a zip file for kuberow lab grade.
-func (h *hub) writeSubmissions(a *assignment, out io.Writer) error {
+func (h *hub) writeSubmissions(a *coursework.Assignment, out io.Writer) error {
 	grades, err := h.settledGrades(a)
 	if err != nil {
 		return err

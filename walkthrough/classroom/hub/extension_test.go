@@ -3,12 +3,14 @@ package hub
 import (
 	"encoding/csv"
 	"fmt"
-	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 )
 
 // threeWeeks has the assignments 2, 3 and 4, which are due on March 24, March 31 and April 7.
@@ -56,7 +58,7 @@ func TestExtendAllCanBeCorrectedAndWithdrawn(t *testing.T) {
 	// An earlier hub stored its Extend all as separate extensions.
 	c.must(extendAllLine, `{"replacesOwn": true}`)
 	c.expectDue("2030-03-24 2030-03-31 2030-04-07")
-	c.expectEffects(loadLine, "weeks: [{title: A, exercises: [1]}]", fmt.Sprintf("2 %s\n3 %[1]s\n", withdrawn))
+	c.expectEffects(loadLine, "weeks: [{title: A, exercises: [1]}]", fmt.Sprintf("2 %s\n3 %[1]s\n", coursework.Withdrawn))
 }
 
 func TestWithdrawingRevivesNoExtensionThatCloseEnded(t *testing.T) {
@@ -129,7 +131,7 @@ func TestDueDatesFollowTheGeneralExtension(t *testing.T) {
 						"{title: C, exercises: [3]}, {title: D, exercises: [4]}]")
 				}
 			}
-			grades, err := c.grades(c.graded(), c.student(1))
+			grades, err := c.grades(c.course.Graded(), c.student(1))
 			check(t, err)
 			for i, a := range all {
 				want := max(a.due, a.own, until)

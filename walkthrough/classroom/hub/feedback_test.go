@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/walkthrough/classroom/hub/internal/grading"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -12,7 +13,7 @@ import (
 func (c *course) setResult(text string) string {
 	var result lab.Handin
 	check(c.t, json.Unmarshal([]byte(text), &result))
-	stored, err := storable(result)
+	stored, err := grading.Storable(result)
 	check(c.t, err)
 	c.db.SQLForTests().MustExec(`UPDATE submission SET result = ?, points = ?, maximum = ?, note = ?`,
 		string(stored.Details), stored.Points, stored.Maximum, stored.Note)

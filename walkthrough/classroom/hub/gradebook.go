@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/internal/lms"
 	"kuberow/walkthrough/classroom/lab"
 )
@@ -20,7 +21,7 @@ type gradebook struct {
 	grades map[int64][]classdb.Grade // see byAssignment
 }
 
-func (h *hub) newGradebook(r *http.Request, assignments ...*assignment) (*gradebook, error) {
+func (h *hub) newGradebook(r *http.Request, assignments ...*coursework.Assignment) (*gradebook, error) {
 	grades, err := h.settledGrades(assignments...)
 	b := &gradebook{grades: byAssignment(grades)}
 	b.Zeros = r.URL.Query().Has("zeros")
@@ -28,16 +29,16 @@ func (h *hub) newGradebook(r *http.Request, assignments ...*assignment) (*gradeb
 }
 
 // add appends a column with the sums of at least one assignment.
-func (b *gradebook) add(column lms.Column, assignments ...*assignment) {
+func (b *gradebook) add(column lms.Column, assignments ...*coursework.Assignment) {
 	var all []classdb.Scores
 	for _, a := range assignments {
-		all = append(all, classdb.Scores{Assignment: &a.Assignment, Heading: a.grader.Name, Grades: b.grades[a.ID]})
+		all = append(all, classdb.Scores{Assignment: &a.Assignment, Heading: a.Grader.Name, Grades: b.grades[a.ID]})
 	}
 	b.Add(column, all...)
 }
 
 // serveGradebook fills in the column of one assignment.
-func (h *hub) serveGradebook(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+func (h *hub) serveGradebook(_ http.ResponseWriter, r *http.Request, a *coursework.Assignment) (any, error) {
 	query := r.URL.Query()
 	scale, err := strconv.ParseFloat(cmp.Or(query.Get("scale"), "0"), 64)
 	if valid := err == nil && scale >= 0 && scale <= classdb.MaxPoints; !valid {
@@ -47,7 +48,7 @@ func (h *hub) serveGradebook(_ http.ResponseWriter, r *http.Request, a *assignme
 	if err != nil {
 		return nil, err
 	}
-	b.add(lms.Column{Names: a.headings(), Only: true, Heading: query.Get("column"), Scale: scale}, a)
+	b.add(lms.Column{Names: headings(a), Only: true, Heading: query.Get("column"), Scale: scale}, a)
 	return b.fill(r.Body)
 }
 
@@ -57,31 +58,31 @@ func (h *hub) serveCourseGradebook(_ http.ResponseWriter, r *http.Request) (any,
 	if by != "assignment" && by != "week" {
 		return nil, fmt.Errorf("a gradebook is filled in by assignment or by week, not by %q", by)
 	}
-	all := h.graded()
+	all := h.course.Graded()
 	b, err := h.newGradebook(r, all...)
 	if err != nil {
 		return nil, err
 	}
-	for _, g := range h.groups(all) {
-		var assignments []*assignment
+	for _, g := range h.course.Groups(all) {
+		var assignments []*coursework.Assignment
 		for _, id := range g.Assignments {
-			assignments = append(assignments, h.assignment(id))
+			assignments = append(assignments, h.course.Get(id))
 		}
 		if by == "week" && g.OpensAt != 0 && assignments != nil {
 			b.add(lms.Column{Names: []string{g.Label, g.Label + ": " + g.Title}}, assignments...)
 			continue
 		}
 		for _, a := range assignments {
-			b.add(lms.Column{Names: a.headings()}, a)
+			b.add(lms.Column{Names: headings(a)}, a)
 		}
 	}
 	return b.fill(r.Body)
 }
 
 // headings returns what a teacher may have called the assignment's column.
-func (a *assignment) headings() []string {
+func headings(a *coursework.Assignment) []string {
 	_, withoutKind, _ := strings.Cut(a.Title, ": ")
-	return []string{a.grader.Name, a.Title, cmp.Or(withoutKind, a.Title)}
+	return []string{a.Grader.Name, a.Title, cmp.Or(withoutKind, a.Title)}
 }
 
 // filledGradebook is a copy of an exported gradebook with the scores, and a report on what was not entered.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 )
 
 func (c *course) fill(route, exported string) (filled, report string) {
@@ -23,7 +25,7 @@ func (c *course) expectFilled(route, exported, want, reported string) {
 
 func TestGradebookMatchesTitles(t *testing.T) {
 	c := newCourse(t)
-	title := c.assignment(2).Title
+	title := c.course.Get(2).Title
 	for _, heading := range []string{title + " (502)", "Assignment: " + title + " (Real)", title[len("Lab: "):]} {
 		book := "Name," + heading + "\nPoints Possible,10\nAda,%s\n"
 		for _, route := range []string{"gradebook", "assignments/2/gradebook"} {
@@ -47,10 +49,10 @@ func TestRemovedExerciseGetsNoZeros(t *testing.T) {
 	c.addStudent("Ada")
 	c.addStudent("Late")
 	c.must("POST students/2/extension", `{"until": "2030-04-05T12:00", "timeZone": "UTC"}`)
-	c.expectEffects(loadLine, "weeks: [{title: Pods, exercises: [1]}]", fmt.Sprintln(2, keptUnlisted))
+	c.expectEffects(loadLine, "weeks: [{title: Pods, exercises: [1]}]", fmt.Sprintln(2, coursework.KeptUnlisted))
 	c.reopen(c.Config)
 	c.expectFilled("gradebook?by=week&zeros", "Name\nAda\nLate\n", "Name,Week 1\nAda,0\nLate,\n", "out of 1")
-	c.expectEffects(loadLine, "weeks: [{title: Pods, exercises: [1, 2]}]", fmt.Sprintln(2, required))
+	c.expectEffects(loadLine, "weeks: [{title: Pods, exercises: [1, 2]}]", fmt.Sprintln(2, coursework.Required))
 	c.expectFilled("gradebook?by=week&zeros", "Name\nAda\nLate\n", "Name,Week 1\nAda,0\nLate,\n", "out of 2")
 }
 
@@ -99,7 +101,7 @@ func TestGradebookInventsNoScore(t *testing.T) {
 	empty := fmt.Sprintf(book, "", "")
 	c.must("POST assignments/3/students/1/override", `{"points": 15, "maximum": 20}`)
 	check(t, c.store(2, 3, []byte("damaged"), false))
-	check(t, c.gradePending())
+	check(t, c.grader.GradePending(c.ctx))
 	c.expectFilled("gradebook?by=week", empty, fmt.Sprintf(book, "32", ""), "Grace: the work could not be")
 	c.expectFilled("gradebook?by=week&zeros", empty, fmt.Sprintf(book, "32", "0"), `kept "7" for Edsger`)
 	c.expectFilled("gradebook", "Name,Grade,End-of-Line Indicator\nAda,,#\n",

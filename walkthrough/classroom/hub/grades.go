@@ -2,23 +2,24 @@ package hub
 
 import (
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
+	"kuberow/walkthrough/classroom/hub/internal/grading"
 	"kuberow/walkthrough/classroom/lab"
 )
 
 // grades returns one grade for each assignment and student, ordered by assignment.
-func (h *hub) grades(assignments []*assignment, students ...*student) ([]classdb.Grade, error) {
+func (h *hub) grades(assignments []*coursework.Assignment, students ...*student) ([]classdb.Grade, error) {
 	now := h.now()
 	grades := make([]classdb.Grade, 0, len(assignments)*len(students))
 	// The records come first: if one says that the work was collected, Complete finds it.
-	h.locked(func() {
-		for _, a := range assignments {
-			for _, s := range students {
-				g := classdb.NewGrade(&a.Assignment, s.ID, s.person(), s.record(a.ID), s.failures[a.ID].reason, now)
-				g.Worth = h.maximumOf(a).Points
-				grades = append(grades, g)
-			}
+	for _, a := range assignments {
+		worth := h.maxima.Of(a).Points
+		for _, s := range students {
+			g := classdb.NewGrade(&a.Assignment, s.ID, s.Person(), s.Record(a.ID), s.workspace.Failure(a.ID).Reason, now)
+			g.Worth = worth
+			grades = append(grades, g)
 		}
-	})
+	}
 	return grades, h.db.Grades.Complete(grades)
 }
 
@@ -44,8 +45,8 @@ type feedback struct {
 	Changes     []classdb.ScoreChange `json:"changes"`
 }
 
-func (h *hub) feedback(s *student, a *assignment) (f feedback, err error) {
-	grades, err := h.grades([]*assignment{a}, s)
+func (h *hub) feedback(s *student, a *coursework.Assignment) (f feedback, err error) {
+	grades, err := h.grades([]*coursework.Assignment{a}, s)
 	if err != nil {
 		return f, err
 	}
@@ -56,7 +57,7 @@ func (h *hub) feedback(s *student, a *assignment) (f feedback, err error) {
 	}
 	var result lab.Handin
 	if g.Counted.ID != 0 {
-		result, err = h.result(g.Counted)
+		result, err = grading.ResultOf(h.db, g.Counted)
 	}
 	return feedback{g, g.Record, g.Submissions, g.Counted.ID, result.Results, result.Notes, result.Unready, changes}, err
 }

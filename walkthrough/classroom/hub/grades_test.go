@@ -25,7 +25,7 @@ func TestBestSubmissionOutlastsManyOthers(t *testing.T) {
 		expect(t, c.asStaff(c.key(), "GET grades.csv", ""), 409, "still being graded")
 		c.db.SQLForTests().MustExec(`UPDATE submission SET result = '{}', points = 3, maximum = 20 WHERE result IS NULL`)
 	}
-	if all, err := c.db.Submissions.Of(c.ada.pair(2)); len(all) != classdb.SubmissionsKept+1 {
+	if all, err := c.db.Submissions.Of(c.ada.Pair(2)); len(all) != classdb.SubmissionsKept+1 {
 		t.Errorf("%d are kept: %v", len(all), err)
 	}
 	c.exports("grades.csv", "Ada", map[string]string{"points": "3"})
@@ -39,12 +39,12 @@ func TestDeadlineCollectsAndFindsCopies(t *testing.T) {
 	c.setTime("2030-03-01T15:00")
 	expect(t, c.asStaff(c.key(), "POST assignments/2/gradebook", "Name\nAda\n"), 409, "collected")
 	for _, s := range c.everyone() {
-		check(t, c.markStarted(s, 2))
-		check(t, c.db.Work.SetSnapshot(s.pair(2), c.adasWork()))
-		check(t, c.db.Work.SetLaterSnapshot(s.pair(2), nil))
-		c.collectDue(s)
+		check(t, s.MarkStarted(2))
+		check(t, c.db.Work.SetSnapshot(s.Pair(2), c.adasWork()))
+		check(t, c.db.Work.SetLaterSnapshot(s.Pair(2), nil))
+		s.workspace.CollectDue()
 	}
-	check(t, c.gradePending())
+	check(t, c.grader.GradePending(c.ctx))
 	for _, path := range []string{"grades.csv", "assignments/2/grades.csv"} {
 		c.exports(path, "Ada", map[string]string{"points": "20", "status": "submitted", "copies": "Grace"})
 		c.exports(path, "Grace", map[string]string{
@@ -57,9 +57,9 @@ func TestDeadlineCollectsAndFindsCopies(t *testing.T) {
 func TestLaterSnapshotEndsWithItsSnapshot(t *testing.T) {
 	c := newCourse(t)
 	for _, next := range []string{"newer work", ""} {
-		check(t, c.db.Work.SetSnapshot(c.ada.pair(2), []byte("work")))
-		check(t, c.db.Work.SetLaterSnapshot(c.ada.pair(2), []byte("later")))
-		check(t, c.db.Work.SetSnapshot(c.ada.pair(2), []byte(next)))
+		check(t, c.db.Work.SetSnapshot(c.ada.Pair(2), []byte("work")))
+		check(t, c.db.Work.SetLaterSnapshot(c.ada.Pair(2), []byte("later")))
+		check(t, c.db.Work.SetSnapshot(c.ada.Pair(2), []byte(next)))
 		var left bool
 		check(t, c.db.SQLForTests().Get(&left, `SELECT count(*) FROM later_snapshot`))
 		if left {
@@ -91,12 +91,12 @@ func TestStartingOverDoesNotHideASolution(t *testing.T) {
 			History: c.adasWork(), Receipt: submission.Receipt{Exercise: "drill-7", Now: now, Results: results},
 		}
 		check(t, c.store(c.ada.ID, id, work.File("Ada"), false))
-		check(t, c.gradePending())
+		check(t, c.grader.GradePending(c.ctx))
 	}
 	solve(1)
 	c.exports("assignments/4/grades.csv", "Ada", map[string]string{"points": "1"})
 	for range 2 { // a container repeats its report
-		check(t, c.recordAids(c.ada.ID, id, workspace.Aid{ID: "a", Kind: workspace.Solution}))
+		check(t, c.db.Grades.AddAids(c.ada.Pair(id), []classdb.Aid{{ID: "a", Kind: string(workspace.Solution)}}))
 	}
 	expect(t, c.as(c.ada, "POST /api/restart", `{"erase": true}`), 200, "")
 	solve(2)

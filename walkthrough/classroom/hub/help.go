@@ -37,13 +37,13 @@ func (h *hub) setHelp(s *student, waiting bool, question string) error {
 	if waiting {
 		at = time.Now().Unix()
 	}
-	h.recording.Lock()
-	defer h.recording.Unlock()
+	s.helping.Lock()
+	defer s.helping.Unlock()
 	err := h.db.Help.Ask(s.ID, at, question)
 	if err == nil {
-		h.update(s, func() {
-			s.HelpAt = at
-			s.Question = question
+		s.update(func() {
+			s.presence.helpAt = at
+			s.presence.question = question
 		})
 	}
 	return err
@@ -70,16 +70,16 @@ func (h *hub) receiveReply(_ http.ResponseWriter, r *http.Request, s *student) (
 }
 
 func (h *hub) addReply(s *student, r classdb.Reply) error {
-	h.recording.Lock()
-	defer h.recording.Unlock()
+	s.helping.Lock()
+	defer s.helping.Unlock()
 	answersRequest, err := h.db.Help.AddReply(r)
 	if err != nil {
 		return err
 	}
-	h.update(s, func() {
+	s.update(func() {
 		if answersRequest {
-			s.HelpAt = 0
-			s.Question = ""
+			s.presence.helpAt = 0
+			s.presence.question = ""
 		}
 	})
 	return nil
@@ -88,7 +88,7 @@ func (h *hub) addReply(s *student, r classdb.Reply) error {
 // markAsRead takes a reply's ID. Another student's ID gets the same response as an unknown one, and changes nothing.
 func (h *hub) markAsRead(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
 	err := h.db.Help.MarkAsRead(s.ID, number(r.PathValue("id")))
-	h.update(s, func() {}) // for the student's other tabs
+	s.Notify() // for the student's other tabs
 	return nil, err
 }
 

@@ -92,8 +92,9 @@ func TestOnlyItsStudentAndTheStaffGetAReply(t *testing.T) {
 	for _, line := range staffLines {
 		lines = append(lines, strings.Replace(line, " ", " /api/teacher/", 1))
 	}
+	key := c.ada.currentKey()
 	for _, line := range lines {
-		for _, cookie := range [][]string{nil, c.cookie(signin.Student, c.ada.Key), c.cookie(signin.Teacher, c.ada.Key)} {
+		for _, cookie := range [][]string{nil, c.cookie(signin.Student, key), c.cookie(signin.Teacher, key)} {
 			if w := c.send(line, `{"student": 2}`, cookie...); strings.Contains(w.Body.String(), secret) {
 				t.Errorf("%s with %q reveals the reply", line, cookie)
 			}

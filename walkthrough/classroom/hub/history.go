@@ -98,28 +98,14 @@ func (h *hub) openHistory(w http.ResponseWriter, r *http.Request, s *student) (a
 
 // historyOf changes nothing for the student. Without an ID, it returns the submission that counts.
 func (h *hub) historyOf(ctx context.Context, s *student, assignment, id int64) ([]byte, error) {
-	if assignment != 0 {
-		all, err := h.db.Submissions.Of(s.pair(assignment))
-		all = slices.DeleteFunc(all, func(one classdb.Submission) bool { return id != 0 && one.ID != id })
-		if err != nil || len(all) == 0 {
-			return nil, errors.Join(err, problem.ErrNotFound)
-		}
-		_, file, err := h.db.Submissions.File(h.assignment(assignment).Counts.Choose(all))
-		return file, err
+	if assignment == 0 {
+		return s.workspace.History(ctx)
 	}
-	var r *run
-	h.locked(func() {
-		r = s.run
-		assignment = s.Assignment
-	})
-	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
-	defer cancel()
-	if r != nil {
-		return r.Call(ctx, http.MethodGet, "/exercise/history", nil, maxSubmissionBytes)
+	all, err := h.db.Submissions.Of(s.Pair(assignment))
+	all = slices.DeleteFunc(all, func(one classdb.Submission) bool { return id != 0 && one.ID != id })
+	if err != nil || len(all) == 0 {
+		return nil, errors.Join(err, problem.ErrNotFound)
 	}
-	file, err := h.savedSubmission(ctx, s, h.assignment(assignment), "/exercise/history")
-	if err == nil && file == nil {
-		err = problem.New(http.StatusNotFound, "this student has no work in their current assignment yet")
-	}
+	_, file, err := h.db.Submissions.File(h.course.Get(assignment).Counts.Choose(all))
 	return file, err
 }

@@ -4,8 +4,9 @@
 //	                                │
 //	                             class.db
 //
-// Each student has at most one container, for their current assignment (lifecycle.go). The hub copies its home
-// directory and submissions into one SQLite file (internal/classdb), and grades them there (grader.go).
+// Each student has at most one container (internal/workspaces), for their current assignment (internal/coursework).
+// The hub copies its home directory and submissions into one SQLite file (internal/classdb), and grades them there
+// (internal/grading). This package has the roster, the routes and the exports.
 //
 // Students control their browsers and their containers, and the hub trusts neither. It never unpacks or executes what
 // a container sends, and serves it as HTML only in the application tab's sandbox.
@@ -23,13 +24,15 @@ import (
 	"net/netip"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/engine"
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
+	"kuberow/walkthrough/classroom/hub/internal/grading"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
+	"kuberow/walkthrough/classroom/hub/internal/workspaces"
 	"kuberow/walkthrough/classroom/hub/web"
 )
 
@@ -37,7 +40,7 @@ import (
 type Config struct {
 	engine.Config
 	File        string
-	Assign      []string // see parseAssignment
+	Assign      []string // see [coursework.Parse]
 	MaxStudents int
 	IdleTimeout time.Duration
 	Flags       Flags // to store for the next start
@@ -62,37 +65,27 @@ type Config struct {
 
 type hub struct {
 	Config
-	ctx  context.Context // ends at shutdown
-	db   *classdb.DB
-	pool *engine.Pool
-	id   string // distinguishes this class's containers
-	log  *log.Logger
-	gate *signin.Gate
+	ctx context.Context // ends at shutdown
+	id  string          // distinguishes this class's containers
+	log *log.Logger
 
-	counts    classdb.Counting // for new assignments
-	exams     []assignRequest  // from the command line; they wait for the pool, which tries them
-	timetable *timetable       // likewise, because it can have exams; nil if there is nothing to load
+	db         *classdb.DB
+	gate       *signin.Gate
+	course     *coursework.Course
+	arguments  *coursework.Arguments
+	grader     *grading.Grader
+	maxima     *grading.Maxima
+	engines    *workspaces.Engines
+	workspaces *workspaces.Host
 
-	starting   chan struct{} // holds a value for each container that is starting
-	collecting chan struct{} // and for each student whose work is being collected
-	ungraded   chan struct{} // wakes the grader
-	histories  histories
-	workers    sync.WaitGroup
+	histories histories
+	workers   sync.WaitGroup
 
-	measuring  sync.Mutex                         // held while a maximum is being found
-	gradeSetup func(*assignment) (float64, error) // returns a lab's maximum; tests without an engine replace it
+	roster sync.Mutex // serializes changes to people and keys; README.md has the order of all locks
 
-	// The order of locking is roster, a student's life, recording, mu.
-	roster    sync.Mutex // serializes changes to people, keys and assignments
-	recording sync.Mutex // held from writing a record, assignment or request for help until memory has it too
-
-	mu          sync.Mutex // guards the fields below, and most of each student's
-	enrolling   bool
-	outage      string            // names the engines that do not respond
-	assignments []*assignment     // in the order of their IDs; an element is replaced, never changed
-	weeks       []week            // of the schedule; replaced, never changed
-	maxima      map[int64]maximum // by assignment
-	students    []*student        // without the removed ones
+	mu        sync.Mutex // guards the fields below
+	enrolling bool
+	students  []*student // without the removed ones
 }
 
 // An EngineError is a failure to prepare the engines, which may lie with any field of [engine.Config].
@@ -106,30 +99,30 @@ func Serve(ctx context.Context, c Config) (err error) {
 	if err := web.CheckTerminal(); err != nil {
 		return err
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	h, err := open(ctx, c)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, h.db.Close()) }()
-	if h.pool, err = engine.Open(ctx, c.Config, h.id, h.containers(), c.Log); err != nil {
+	if err = h.engines.Connect(ctx, c.Config, h.id, h.containers()); err != nil {
 		return EngineError{err}
 	}
-	if err = h.assignWaiting(); err == nil {
+	if err = h.course.AssignWaiting(ctx, h.arguments); err == nil {
 		err = h.storeFlags()
 	}
 	if err != nil {
-		return errors.Join(err, h.pool.Close(context.WithoutCancel(ctx), h.containers()))
+		return errors.Join(err, h.engines.Close(context.WithoutCancel(ctx), h.containers()))
 	}
 	// The workers log too, so the links come first. The listener already accepts connections.
 	h.log.Printf("students join at %s with the code %s", c.URL, h.gate.Code())
 	h.log.Printf("the teacher's page is %s (keep this link private)", h.gate.StaffLink(h.gate.Staff()[0].Key))
-	var cancel context.CancelFunc
-	h.ctx, cancel = context.WithCancel(ctx)
-	h.workers.Go(h.runGrader)
-	h.workers.Go(h.watchEngines)
-	h.workers.Go(h.watchMaxima)
-	for _, s := range h.students {
-		h.workers.Go(func() { h.tend(s) })
+	h.workers.Go(func() { h.grader.Run(ctx) })
+	h.workers.Go(func() { h.engines.Watch(ctx) })
+	h.workers.Go(func() { h.maxima.Watch(ctx) })
+	for _, s := range h.everyone() {
+		h.workers.Go(func() { s.workspace.Tend(ctx) })
 	}
 	server := h.newServer()
 	context.AfterFunc(h.ctx, func() { _ = server.Close() })
@@ -165,31 +158,25 @@ func open(ctx context.Context, c Config) (*hub, error) {
 	if err != nil {
 		return nil, err
 	}
-	requests, err := c.assignRequests(ctx, filepath.Dir(path)) // first, so that a mistake creates no file
-	if err != nil {
+	h := &hub{Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0)}
+	command := coursework.Command{
+		Assign: c.Assign, Exams: c.Exams, ExamMinutes: c.ExamMinutes,
+		Schedule: c.Schedule, Start: c.Start, TimeZone: c.TimeZone,
+	}
+	if h.arguments, err = command.Read(ctx, filepath.Dir(path)); err != nil { // first, so that a mistake creates no file
 		return nil, err
 	}
-	timetable, err := c.readSchedule(ctx, filepath.Dir(path))
-	if err != nil {
-		return nil, err
-	}
-	h := &hub{
-		Config: c, ctx: ctx, log: log.New(c.Log, "kuberow: ", 0),
-		starting: make(chan struct{}, 4), collecting: make(chan struct{}, 8), ungraded: make(chan struct{}, 1),
-		timetable: timetable, maxima: map[int64]maximum{},
-	}
-	h.gradeSetup = h.gradeSetupInContainer
 	if h.db, err = classdb.Open(path, h.now); err != nil {
 		return nil, classdb.ExplainDamage(c.File, err)
 	}
-	if err = errors.Join(h.loadAssignments(), h.loadMaxima(), h.loadWeeks()); err == nil {
+	if err = h.openParts(); err == nil {
 		err = h.loadClass(path)
 	}
 	if err == nil { // only now, because a backup gives up its containers
 		err = h.loadStudents()
 	}
 	if err == nil {
-		err = h.assignArguments(append(requests, h.scheduledSources()...))
+		err = h.course.AssignArguments(ctx, h.arguments)
 	}
 	if err != nil {
 		return nil, errors.Join(classdb.ExplainDamage(c.File, err), h.db.Close())
@@ -198,15 +185,42 @@ func open(ctx context.Context, c Config) (*hub, error) {
 	return h, nil
 }
 
+// openParts connects the packages. It writes nothing, and starts no worker.
+func (h *hub) openParts() (err error) {
+	h.engines = workspaces.NewEngines(h.log)
+	h.course, err = coursework.Open(h.ctx, coursework.Config{
+		DB: h.db, Log: h.log, Now: h.now, TryExam: h.engines.TryExam,
+	})
+	if err != nil {
+		return err
+	}
+	h.grader = grading.NewGrader(h.db, h.course, h.log)
+	h.workspaces = workspaces.NewHost(h.ctx, workspaces.Config{
+		DB: h.db, Course: h.course, Engines: h.engines, Log: h.log, Now: h.now, WakeGrader: h.grader.Wake,
+		IdleTimeout: h.IdleTimeout, DiskBytes: h.Limits.Disk,
+	})
+	h.maxima, err = grading.LoadMaxima(h.db, h.course, h.engines, h.log)
+	return err
+}
+
+// now returns the time of the grade record, in Unix seconds.
+func (h *hub) now() int64 {
+	if h.Clock != nil {
+		return h.Clock().Unix()
+	}
+	return time.Now().Unix()
+}
+
 func (h *hub) shutDown() error {
 	h.log.Print("saving the students' work")
 	h.roster.Lock() // no new worker starts after this
 	defer h.roster.Unlock()
+	defer h.course.Freeze()()
 	h.workers.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	unsaved := h.containers()
-	err := h.pool.Close(ctx, unsaved)
+	err := h.engines.Close(ctx, unsaved)
 	if len(unsaved) > 0 {
 		err = errors.Join(err, fmt.Errorf("%d containers hold unsaved work and keep running; start the class again "+
 			"within two hours to recover it", len(unsaved)))
@@ -215,35 +229,12 @@ func (h *hub) shutDown() error {
 }
 
 func (h *hub) containers() (names []string) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for _, s := range h.students {
-		if s.Container != "" {
-			names = append(names, s.Container)
+	for _, s := range h.everyone() {
+		if name := s.workspace.State().Container; name != "" {
+			names = append(names, name)
 		}
 	}
 	return names
-}
-
-// find returns the first student that matches, or nil.
-func (h *hub) find(matches func(*student) bool) *student {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if i := slices.IndexFunc(h.students, matches); i >= 0 {
-		return h.students[i]
-	}
-	return nil
-}
-
-// student returns nil for an unknown or removed student.
-func (h *hub) student(id int64) *student {
-	return h.find(func(s *student) bool { return s.ID == id })
-}
-
-func (h *hub) everyone() []*student {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return slices.Clone(h.students)
 }
 
 // locked runs f while it holds the hub's mutex.
@@ -277,7 +268,7 @@ func (h *hub) loadClass(path string) error {
 	}
 	h.id = class.Label
 	h.enrolling = class.Enrolling
-	h.counts = class.Counts
+	h.course.Counts = class.Counts
 	h.gate, err = signin.Open(h.db, class, h.URL, signin.Proxy{
 		UserHeader: h.UserHeader, Trusted: h.TrustedProxies, OnLoopback: h.Proxied,
 	})

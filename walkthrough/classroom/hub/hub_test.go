@@ -19,8 +19,11 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
+	"kuberow/walkthrough/classroom/hub/internal/workspaces"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/lesson"
@@ -94,6 +97,21 @@ func expect(t *testing.T, w *httptest.ResponseRecorder, status int, text string)
 	}
 }
 
+// workOf returns what a student's container gets.
+func workOf(t *testing.T, a *coursework.Assignment) workspace.Work {
+	work, err := a.WorkFor("Ada")
+	check(t, err)
+	return work
+}
+
+func zipOf(t *testing.T, dir string) []byte {
+	folder, err := archive.ReadDir(dir)
+	check(t, err)
+	zipped, err := folder.Zip()
+	check(t, err)
+	return zipped
+}
+
 func TestJoining(t *testing.T) {
 	h := newHub(t)
 	teacher := h.cookie(signin.Teacher, h.key())
@@ -136,13 +154,14 @@ func TestOnlyTheTeacherUsesTheTeachersRoutes(t *testing.T) {
 	h := newHub(t, "2")
 	s, err := h.enroll("Eve", "")
 	check(t, err)
+	key := s.currentKey()
 	for _, line := range slices.Concat(teacherOnlyRoutes, assistantRoutes) {
-		for _, cookie := range [][]string{nil, h.cookie(signin.Student, s.Key), h.cookie(signin.Teacher, s.Key)} {
+		for _, cookie := range [][]string{nil, h.cookie(signin.Student, key), h.cookie(signin.Teacher, key)} {
 			expect(t, h.send(strings.Replace(line, " ", " /api/teacher/", 1), "true", cookie...), 401, "teacher's link")
 		}
 	}
-	expect(t, h.send("POST /api/login", `{"role":"teacher","key":"`+s.Key+`"}`), 403, "not valid")
-	expect(t, h.send("GET /ripple/"+s.Key+"/", ""), 401, "")
+	expect(t, h.send("POST /api/login", `{"role":"teacher","key":"`+s.currentKey()+`"}`), 403, "not valid")
+	expect(t, h.send("GET /ripple/"+s.currentKey()+"/", ""), 401, "")
 	w := h.send("GET /ripple/"+s.token+"/", "")
 	expect(t, w, 200, "<title>kuberow")
 	if !strings.Contains(w.Header().Get("Content-Security-Policy"), "sandbox allow-scripts") {
@@ -156,7 +175,8 @@ func TestOtherSitesAreRejected(t *testing.T) {
 	s, err := h.enroll("Ada", "")
 	check(t, err)
 	from := func(origin string) []string {
-		return append(h.cookie(signin.Student, s.Key), "Origin", origin, "Connection", "upgrade", "Upgrade", "websocket",
+		return append(h.cookie(signin.Student, s.currentKey()), "Origin", origin,
+			"Connection", "upgrade", "Upgrade", "websocket",
 			"Sec-WebSocket-Version", "13", "Sec-WebSocket-Key", "AAAAAAAAAAAAAAAAAAAAAA==")
 	}
 	for _, origin := range []string{"https://other.example.org", "https://class.example.org:8443", "null"} {
@@ -178,16 +198,18 @@ func TestStuckStudentsComeFirst(t *testing.T) {
 		{row: classdb.Student{Name: "done"}, progress: workspace.Progress{Checks: 1, Solved: true}, tabs: 1},
 		{row: classdb.Student{Name: "away"}},
 		{row: classdb.Student{Name: "typing in a lab", ActiveAt: now}, tabs: 1},
-		{row: classdb.Student{Name: "idle in the playground", Assignment: playgroundID}, tabs: 1},
+		{row: classdb.Student{Name: "idle in the playground", Assignment: coursework.PlaygroundID}, tabs: 1},
 		{row: classdb.Student{Name: "idle in a lab", ActiveAt: now - 6*minute}, tabs: 1},
 		{row: classdb.Student{Name: "typing in vain", ActiveAt: now}, advanced: now - 9*minute, tabs: 1,
 			progress: workspace.Progress{Checks: 3}},
 		{row: classdb.Student{Name: "asked later", HelpAt: now - 1}},
 		{row: classdb.Student{Name: "asked sooner", HelpAt: now - 2}},
 	} {
-		s := &student{Student: one.row, advancedAt: one.advanced, tabs: one.tabs}
-		s.status.Progress = one.progress
-		rows = append(rows, s.row(now))
+		w := workspaces.State{Assignment: one.row.Assignment, ActiveAt: one.row.ActiveAt, AdvancedAt: one.advanced}
+		w.Status.Progress = one.progress
+		r := newRow(w, presence{tabs: one.tabs, helpAt: one.row.HelpAt}, now)
+		r.Name = one.row.Name
+		rows = append(rows, r)
 	}
 	sortRows(rows)
 	got := ""
@@ -209,14 +231,14 @@ func TestOwnWorkIsAssigned(t *testing.T) {
 	check(t, lesson.Create(ownLesson))
 	h := newHub(t, ownLab, ownLesson, "02", "2", "drill:7", "admin-drill:7")
 	var got []string
-	for _, a := range h.assignments {
+	for _, a := range h.course.All() {
 		got = append(got, a.Kind+" "+a.Name)
 	}
 	want := "[playground playground lab my-lab lesson week-3 lesson 2 drill 7 admin-drill 7]"
 	if fmt.Sprint(got) != want {
 		t.Fatalf("got %v, want %s", got, want)
 	}
-	handout := h.assignments[1].handout
+	handout := workOf(t, h.course.All()[1]).Zip
 	files, err := zip.NewReader(bytes.NewReader(handout), int64(len(handout)))
 	check(t, err)
 	for _, file := range files.File {
@@ -226,7 +248,7 @@ func TestOwnWorkIsAssigned(t *testing.T) {
 	}
 	for _, c := range []struct{ name, body, want string }{
 		{"packed.zip", string(handout), "no grade.sql"}, {"notes.zip", "text", "not a valid zip"},
-		{"../x.zip", string(h.assignments[1].Source), "invalid name"}, {"999", "", "lesson 999 not found"},
+		{"../x.zip", string(h.course.All()[1].Source), "invalid name"}, {"999", "", "lesson 999 not found"},
 		{"drill:a b", "", "invalid name"}, {ownLab, "", "not found"},
 	} {
 		w := h.send("POST /api/teacher/assignments?name="+url.QueryEscape(c.name), c.body,
@@ -244,12 +266,13 @@ func TestLessonIsAssignedFromATarFile(t *testing.T) {
 	w := tar.NewWriter(&tarred)
 	check(t, w.AddFS(os.DirFS(dir)))
 	check(t, w.Close())
-	a, err := fromArchive(t.Context(), "week 3.tar", tarred.Bytes())
+	a, err := coursework.FromArchive(t.Context(), "week 3.tar", tarred.Bytes())
 	check(t, err)
 	if got := a.Kind + " " + a.Name; got != "lesson week-3" {
 		t.Errorf("got %s", got)
 	}
-	_, err = zip.NewReader(bytes.NewReader(a.handout), int64(len(a.handout)))
+	handout := workOf(t, a).Zip
+	_, err = zip.NewReader(bytes.NewReader(handout), int64(len(handout)))
 	check(t, err)
 }
 

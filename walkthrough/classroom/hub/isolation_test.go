@@ -8,8 +8,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"kuberow/walkthrough/classroom/hub/internal/classdb"
 )
 
 // In the class of dc085d83, Ada has a submission for the lab and is excused from the lesson, and Zoë has an override.
@@ -22,7 +20,7 @@ func TestOneStudentsGradeIsTheirs(t *testing.T) {
 			check(t, os.WriteFile("class.db", gunzip(t, packed), 0o600))
 			c := openQuietly(t, Config{}, "2030-03-26T00:00")
 			c.must(loadLine, "weeks: [{title: A, exercises: [web, 1, rollout]}, {title: B, exercises: [2, 3, repair]}]")
-			check(t, c.changeRecord(c.student(1), 2, func(r *classdb.Record) { r.Uncollected = false })) // without an engine
+			check(t, c.student(1).MarkCollected(2)) // without an engine
 			c.addStudent("Grace")
 			// Grace has a score in each week, which another student's maximum would scale.
 			c.must("POST assignments/4/students/3/override", `{"points": 1, "maximum": 1}`)
@@ -38,13 +36,14 @@ func (c *course) changeOneStudentAtATime(random *rand.Rand) {
 	const steps = 60
 	for range steps {
 		s := c.student(1 + random.Int64N(3))
-		line, body := randomException(random, s.ID, c.graded()[random.IntN(6)].ID)
+		line, body := randomException(random, s.ID, c.course.Graded()[random.IntN(6)].ID)
 		c.must(line, body)
 		after := c.exportedCells()
 		for _, other := range c.everyone() {
-			changed := !maps.Equal(before[other.Name], after[other.Name])
+			changed := !maps.Equal(before[other.Name()], after[other.Name()])
 			if changed && other != s {
-				c.t.Fatalf("%s %s changed %s from\n%v\nto\n%v", line, body, other.Name, before[other.Name], after[other.Name])
+				c.t.Fatalf("%s %s changed %s from\n%v\nto\n%v",
+					line, body, other.Name(), before[other.Name()], after[other.Name()])
 			}
 			if changed {
 				effects++
@@ -79,8 +78,8 @@ func (c *course) exportedCells() map[string]map[string]string {
 	cells := map[string]map[string]string{}
 	names := ""
 	for _, s := range c.everyone() {
-		cells[s.Name] = map[string]string{}
-		names += s.Name + "\n"
+		cells[s.Name()] = map[string]string{}
+		names += s.Name() + "\n"
 	}
 	files := map[string]string{"all": c.must("GET grades.csv", "")}
 	for _, route := range []string{"gradebook?by=week", "gradebook?by=week&zeros", "gradebook?zeros"} {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 )
 
 // openWithoutEngine stands in for the container that runs a lab's setup.
@@ -15,7 +17,7 @@ func openWithoutEngine(ctx context.Context, c Config) (*hub, error) {
 		return nil, err
 	}
 	maxima := map[string]float64{"rollout": 20, "repair": 20, "split": 20, "store": 10, "midterm": 10, "web": 6.5}
-	h.gradeSetup = func(a *assignment) (float64, error) {
+	h.maxima.GradeSetup = func(_ context.Context, a *coursework.Assignment) (float64, error) {
 		points := maxima[a.Name]
 		if points == 0 {
 			return 0, errors.New("the test has no engine")
@@ -50,7 +52,7 @@ func TestLabIsMeasuredOnceForEachVersion(t *testing.T) {
 	c.must("POST assignments/2/students/1/override", `{"points": 1, "maximum": 2}`)
 	expectPoints := func(measured float64, want string) {
 		t.Helper()
-		c.gradeSetup = func(*assignment) (float64, error) { return measured, nil }
+		c.maxima.GradeSetup = func(context.Context, *coursework.Assignment) (float64, error) { return measured, nil }
 		c.exports("grades.csv", "Ada", map[string]string{"points": want})
 	}
 	expectPoints(8, "4")

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
+	"kuberow/walkthrough/classroom/hub/internal/workspaces"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -46,25 +48,24 @@ type row struct {
 	Warning    string `json:"warning"`
 }
 
-// row needs the hub's mutex.
-func (s *student) row(now int64) row {
+// newRow leaves out who the student is.
+func newRow(w workspaces.State, p presence, now int64) row {
 	r := row{
-		Progress: s.status.Progress, ID: s.ID, Name: s.Name, Assignment: s.Assignment, State: working,
-		Since: now - s.advancedAt, Idle: now - s.ActiveAt, Question: s.Question, Running: s.run != nil, Warning: s.warning,
-		Seen: s.ActiveAt != 0,
+		Progress: w.Status.Progress, Assignment: w.Assignment, State: working, Since: now - w.AdvancedAt,
+		Idle: now - w.ActiveAt, Question: p.question, Running: w.Run != nil, Warning: w.Warning, Seen: w.ActiveAt != 0,
 	}
 	if r.Steps == 0 && r.Checks == 0 { // a lab reports nothing until the student runs its check
 		r.Since = r.Idle
 	}
 	switch {
-	case s.HelpAt > 0:
+	case p.helpAt > 0:
 		r.State = asking
-		r.Since = now - s.HelpAt
+		r.Since = now - p.helpAt
 	case r.Solved:
 		r.State = done
-	case s.tabs == 0:
+	case p.tabs == 0:
 		r.State = away
-	case s.Assignment != playgroundID && r.Since >= int64(stuckAfter.Seconds()):
+	case w.Assignment != coursework.PlaygroundID && r.Since >= int64(stuckAfter.Seconds()):
 		r.State = stuck
 	}
 	return r
@@ -82,57 +83,55 @@ func sortRows(rows []row) {
 
 // overview is what the teacher's page shows.
 type overview struct {
-	URL         string               `json:"url"`
-	Code        string               `json:"code"`
-	Enrolling   bool                 `json:"enrolling"`
-	Now         int64                `json:"now"`
-	Counts      classdb.Counting     `json:"counts"`
-	You         *classdb.Staff       `json:"you"`
-	Assistants  []classdb.Staff      `json:"assistants"`
-	Assignments []*assignment        `json:"assignments"`
-	Roster      []classdb.Member     `json:"roster"`
-	Students    []row                `json:"students"`
-	Scores      []classdb.Grade      `json:"scores"`      // with a submission or a teacher's score
-	Unsubmitted []classdb.Grade      `json:"unsubmitted"` // the others that were started, extended or excused
-	Corrections []classdb.Correction `json:"corrections"`
-	Outage      string               `json:"outage"`
-	Strangers   []string             `json:"strangers"`
+	URL         string                   `json:"url"`
+	Code        string                   `json:"code"`
+	Enrolling   bool                     `json:"enrolling"`
+	Now         int64                    `json:"now"`
+	Counts      classdb.Counting         `json:"counts"`
+	You         *classdb.Staff           `json:"you"`
+	Assistants  []classdb.Staff          `json:"assistants"`
+	Assignments []*coursework.Assignment `json:"assignments"`
+	Roster      []classdb.Member         `json:"roster"`
+	Students    []row                    `json:"students"`
+	Scores      []classdb.Grade          `json:"scores"`      // with a submission or a teacher's score
+	Unsubmitted []classdb.Grade          `json:"unsubmitted"` // the others that were started, extended or excused
+	Corrections []classdb.Correction     `json:"corrections"`
+	Outage      string                   `json:"outage"`
+	Strangers   []string                 `json:"strangers"`
 
-	Groups []group `json:"groups"`
+	Groups []coursework.Group `json:"groups"`
 
 	// By assignment.
-	Worth   map[int64]float64 `json:"worth"`   // 0 if it is unknown
-	Unknown map[int64]string  `json:"unknown"` // why, unless it is still being found
-	Planned map[int64]*slot   `json:"planned"` // the schedule's dates
+	Worth   map[int64]float64          `json:"worth"`   // 0 if it is unknown
+	Unknown map[int64]string           `json:"unknown"` // why, unless it is still being found
+	Planned map[int64]*coursework.Slot `json:"planned"` // the schedule's dates
 }
 
 func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error) {
 	o := overview{
-		URL: h.URL.String(), Now: h.now(), Counts: h.counts, You: h.gate.StaffOf(r),
-		Code: h.gate.Code(), Assistants: h.gate.Staff()[1:],
+		URL: h.URL.String(), Now: h.now(), Counts: h.course.Counts, You: h.gate.StaffOf(r),
+		Code: h.gate.Code(), Assistants: h.gate.Staff()[1:], Outage: h.engines.Outage(), Planned: h.course.Slots(),
 		Students: []row{}, Scores: []classdb.Grade{}, Unsubmitted: []classdb.Grade{},
 	}
-	h.locked(func() {
-		o.Enrolling = h.enrolling
-		o.Outage = h.outage
-		for _, s := range h.students {
-			o.Students = append(o.Students, s.row(time.Now().Unix()))
-		}
-	})
-	for i, r := range o.Students {
-		o.Students[i].Practices = h.assignment(r.Assignment).Practices
+	h.locked(func() { o.Enrolling = h.enrolling })
+	for _, s := range h.everyone() {
+		one := newRow(s.workspace.State(), s.currentPresence(), time.Now().Unix())
+		one.ID = s.ID
+		one.Name = s.Name()
+		one.Practices = h.course.Get(one.Assignment).Practices
+		o.Students = append(o.Students, one)
 	}
 	if err := h.countReplies(o.Students); err != nil {
 		return nil, err
 	}
 	sortRows(o.Students)
-	o.Assignments = append([]*assignment{h.assignment(playgroundID)}, h.graded()...)
+	o.Assignments = append([]*coursework.Assignment{h.course.Get(coursework.PlaygroundID)}, h.course.Graded()...)
 	grades, err := h.grades(o.Assignments[1:], h.everyone()...)
 	if err != nil {
 		return nil, err
 	}
-	o.Groups = h.groups(o.Assignments[1:])
-	h.describeAssignments(&o)
+	o.Groups = h.course.Groups(o.Assignments[1:])
+	h.addMaxima(&o)
 	for _, g := range grades {
 		if g.HasEntry() {
 			o.Scores = append(o.Scores, g)
@@ -148,22 +147,14 @@ func (h *hub) serveOverview(_ http.ResponseWriter, r *http.Request) (any, error)
 	return o, err
 }
 
-func (h *hub) describeAssignments(o *overview) {
+func (h *hub) addMaxima(o *overview) {
 	o.Worth = map[int64]float64{}
 	o.Unknown = map[int64]string{}
-	o.Planned = map[int64]*slot{}
-	h.mu.Lock()
-	defer h.mu.Unlock()
 	for _, a := range o.Assignments[1:] {
-		m := h.maximumOf(a)
+		m := h.maxima.Of(a)
 		o.Worth[a.ID] = m.Points
-		if m.failure.reason != "" {
-			o.Unknown[a.ID] = m.failure.reason
-		}
-	}
-	for _, w := range h.weeks {
-		for _, s := range w.Slots {
-			o.Planned[s.Assignment] = s
+		if m.Failure.Reason != "" {
+			o.Unknown[a.ID] = m.Failure.Reason
 		}
 	}
 }

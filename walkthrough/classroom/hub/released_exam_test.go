@@ -24,7 +24,7 @@ func TestReleasedClassKeepsItsCorrections(t *testing.T) {
 			c.exports("assignments/3/grades.csv", "Ada", map[string]string{
 				"points": "7", "started at": "2030-03-01T10:00:00Z", "due at": "2030-03-01T11:30:00Z",
 			})
-			if exam := c.assignment(3); !exam.Exam || exam.Released || c.assignment(2).Open {
+			if exam := c.course.Get(3); !exam.Exam || exam.Released || c.course.Get(2).Open {
 				t.Errorf("the settings have changed: %s", c.must("GET class", ""))
 			}
 		})
@@ -34,7 +34,7 @@ func TestReleasedClassKeepsItsCorrections(t *testing.T) {
 	session(t, command, func(c *course) {
 		c.exports("grades.csv", "Ada", map[string]string{"points": "7"})
 		expect(t, c.upload("store"), 200, "")
-		check(t, c.gradePending())
+		check(t, c.grader.GradePending(c.ctx))
 		c.logged("replacing store changed 1 score\n")
 		c.exports("grades.csv", "Ada", map[string]string{"points": "9", "score changed by": "correction"})
 	})
@@ -88,10 +88,10 @@ func TestReleasedScheduleKeepsItsDeadlines(t *testing.T) {
 	const plan = "weeks:\n- {title: A, exercises: [1]}\n- break: 2 weeks\n- {title: B, exercises: [2]}\n"
 	check(t, os.WriteFile("plan.yaml", []byte(plan), 0o600))
 	session(t, Config{Schedule: "plan.yaml", Start: "2030-09-02", TimeZone: "EST"}, func(c *course) {
-		check(t, c.assignWaiting())
+		check(t, c.course.AssignWaiting(c.ctx, c.arguments))
 		c.logged("the class keeps those that it has")
 		c.exports("grades.csv", "Ada", map[string]string{"points": "1", "due at": "2030-09-08T23:59:00-05:00"})
-		if a := c.assignment(3); a.FormatTime(a.DueAt) != "2030-09-22T23:59:00-05:00" {
+		if a := c.course.Get(3); a.FormatTime(a.DueAt) != "2030-09-22T23:59:00-05:00" {
 			t.Errorf("lesson 2 is due at %s", a.FormatTime(a.DueAt))
 		}
 	})

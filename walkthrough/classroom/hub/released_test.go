@@ -43,7 +43,7 @@ func TestReleasedClassOpens(t *testing.T) {
 	})
 
 	var got []string
-	for _, a := range h.assignments {
+	for _, a := range h.course.All() {
 		got = append(got, fmt.Sprint(a.Kind, " ", a.Name, " ", a.Open))
 	}
 	if want := "[playground playground true lab rollout true lesson 2 true drill 7 false]"; fmt.Sprint(got) != want {
@@ -57,7 +57,7 @@ func TestReleasedClassOpens(t *testing.T) {
 	expect(t, h.send("GET /api/teacher/class", "", teacher...), 200, "What is a ReplicaSet?")
 
 	expect(t, h.send("GET /api/teacher/assignments/2/grades.csv", "", teacher...), 200, "\nAda,20,")
-	submissions, err := h.db.Submissions.Of(h.student(1).pair(2))
+	submissions, err := h.db.Submissions.Of(h.student(1).Pair(2))
 	check(t, err)
 	if len(submissions) != 1 {
 		t.Fatalf("Ada has the submissions %v", submissions)

@@ -28,12 +28,12 @@ func TestSameFilesAreNoCorrection(t *testing.T) {
 	dir := writeLab(t, "week", "Week")
 	var version string
 	session(t, Config{Assign: []string{dir}}, func(c *course) {
-		a := c.graded()[0]
-		version = a.labVersion
+		a := c.course.Graded()[0]
+		version = a.LabVersion()
 		c.db.SQLForTests().MustExec(`UPDATE assignment SET source = ? WHERE id = ?`, repack(t, a.Source), a.ID)
 	})
 	session(t, Config{}, func(c *course) {
-		if got := c.graded()[0].labVersion; got != version {
+		if got := c.course.Graded()[0].LabVersion(); got != version {
 			t.Errorf("the lab's version is %s, want %s", got, version)
 		}
 		expectCorrections := func(want int) {

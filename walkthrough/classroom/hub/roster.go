@@ -45,9 +45,9 @@ func (h *hub) enroll(name, login string) (*student, error) {
 	var enrolling bool
 	h.locked(func() { enrolling = h.enrolling })
 	named := func(s *student) bool { // a roster may spell the name differently, as in "Lovelace, Ada"
-		return strings.EqualFold(s.Name, p.Name) || s.person().Account() != "" && s.person().IsCalled(p.Name)
+		return strings.EqualFold(s.Name(), p.Name) || s.Person().Account() != "" && s.Person().IsCalled(p.Name)
 	}
-	listed := func(s *student) bool { return named(s) || signin.Resembles(s.person(), login) }
+	listed := func(s *student) bool { return named(s) || signin.Resembles(s.Person(), login) }
 	switch {
 	case login != "" && h.find(listed) != nil: // a personal link would not work for this user
 		return nil, fmt.Errorf("the roster has a student with this name or a similar login; "+
@@ -89,27 +89,25 @@ func (h *hub) storeMembers(changed []classdb.Member) error {
 	if h.ctx.Err() != nil {
 		return problem.ErrShuttingDown
 	}
-	rows, err := h.db.People.PutMembers(changed, h.firstAssignment(&student{}))
+	rows, err := h.db.People.PutMembers(changed, h.course.FirstAssignment())
 	if err != nil {
 		return err
 	}
 	for i, m := range changed {
 		if s := h.student(m.ID); s != nil {
-			was := s.person()
-			h.update(s, func() { s.setPerson(m.Person) })
+			was := s.Person()
+			s.SetPerson(m.Person)
 			isLost := func(account string) bool { return account != "" && !m.SignsInAs(account) }
 			if isLost(was.Login) || isLost(was.Email) { // its user must not keep the terminal
-				h.gate.Streams.Disconnect(s.Key)
+				h.gate.Streams.Disconnect(s.currentKey())
 			}
 			continue
 		}
-		s := &student{Student: rows[i]}
-		s.init()
-		if err := h.loadRecords(s); err != nil {
+		s, err := h.include(rows[i])
+		if err != nil {
 			return err
 		}
-		h.locked(func() { h.students = append(h.students, s) })
-		h.workers.Go(func() { h.tend(s) })
+		h.workers.Go(func() { s.workspace.Tend(h.ctx) })
 	}
 	return nil
 }
@@ -121,12 +119,9 @@ func (h *hub) remove(s *student) error {
 	if err := h.db.People.Remove(s.ID); err != nil {
 		return err
 	}
-	h.update(s, func() {
-		h.students = slices.DeleteFunc(h.students, func(other *student) bool { return other == s })
-		s.RemovedAt = h.now()
-	})
-	defer h.seize(s)()
-	return h.saveOrAbandon(s, removedStudent)
+	h.locked(func() { h.students = slices.DeleteFunc(h.students, func(other *student) bool { return other == s }) })
+	h.course.Remove(s.Student)
+	return s.workspace.Remove()
 }
 
 func (h *hub) restore(id int64) error {

@@ -85,8 +85,8 @@ func TestWorkStaysWithTheLogin(t *testing.T) {
 		c := newCourseWith(t, wrong)
 		c.must("POST roster?keep=login", rightRoster)
 		c.expectBook("17", "20", "2 of 2")
-		if s := c.find(func(s *student) bool { return s.person().SignsInAs("gh") }); s != c.ada || s.Name != "Grace" {
-			t.Errorf("after importing %q, gh signs in as %+v", wrong, s.person())
+		if s := c.find(func(s *student) bool { return s.Person().SignsInAs("gh") }); s != c.ada || s.Name() != "Grace" {
+			t.Errorf("after importing %q, gh signs in as %+v", wrong, s.Person())
 		}
 	}
 }

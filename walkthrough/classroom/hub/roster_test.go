@@ -44,7 +44,7 @@ func TestRenamingAndRemovingKeepTheScore(t *testing.T) {
 	c.rejects("POST students/1/edit", `{"name": "grace"}`, "another student is named")
 	c.must("POST students/1/edit", `{"name": "Ada King"}`)
 	c.db.SQLForTests().MustExec(`UPDATE submission SET result = NULL`)
-	check(t, c.gradePending())
+	check(t, c.grader.GradePending(c.ctx))
 
 	c.rejects("POST students/1/delete", "", "remove the student first")
 	c.must("POST students/1/remove", "")

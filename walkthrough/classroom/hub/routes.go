@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/web"
@@ -15,7 +16,7 @@ import (
 const (
 	maxFormBytes    = 4 << 10
 	maxStudentBytes = 2 << 20
-	maxTeacherBytes = 2 * maxSourceBytes
+	maxTeacherBytes = 2 * coursework.MaxSourceBytes
 )
 
 // policy allows nothing from other sites, and no inline script. xterm.js needs inline styles.
@@ -86,7 +87,7 @@ func (h *hub) join(w http.ResponseWriter, r *http.Request) (any, error) {
 	}
 	s, err := h.enroll(form.Name, h.gate.Proxy.User(r))
 	if err == nil {
-		h.gate.SetKey(w, r, signin.Student, h.currentKey(s), false)
+		h.gate.SetKey(w, r, signin.Student, s.currentKey(), false)
 	}
 	return nil, err
 }

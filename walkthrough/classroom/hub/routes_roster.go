@@ -156,8 +156,8 @@ func (h *hub) replaceStudentKey(_ http.ResponseWriter, _ *http.Request, s *stude
 	if err != nil {
 		return nil, err
 	}
-	defer h.gate.Streams.Disconnect(s.Key)
-	h.locked(func() { s.setKey(key) })
+	defer h.gate.Streams.Disconnect(s.currentKey())
+	s.setKey(key)
 	return h.linkOf(s), nil
 }
 

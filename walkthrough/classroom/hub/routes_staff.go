@@ -3,6 +3,7 @@ package hub
 import (
 	"net/http"
 
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
@@ -48,21 +49,25 @@ func (routes staffRoutes) forStudent(method, name string, serve handlerFor[*stud
 	})
 }
 
-func (routes staffRoutes) forAssignment(method, name string, serve handlerFor[*assignment]) {
+func (routes staffRoutes) forAssignment(method, name string, serve handlerFor[*coursework.Assignment]) {
 	routes.add(method, "assignments/{id}/"+name, func(w http.ResponseWriter, r *http.Request) (any, error) {
-		if a := routes.hub.assignment(number(r.PathValue("id"))); a != nil && a.ID != playgroundID && !a.Deleted {
+		a := routes.hub.course.Get(number(r.PathValue("id")))
+		if a != nil && a.ID != coursework.PlaygroundID && !a.Deleted {
 			return serve(w, r, a)
 		}
 		return nil, problem.ErrNotFound
 	})
 }
 
-func (routes staffRoutes) forGrade(method, name string, serve func(*http.Request, *student, *assignment) (any, error)) {
-	path := "students/{student}/" + name
-	routes.forAssignment(method, path, func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+// gradeHandler gets the student and the assignment that its path names.
+type gradeHandler func(*http.Request, *student, *coursework.Assignment) (any, error)
+
+func (routes staffRoutes) forGrade(method, name string, serve gradeHandler) {
+	withStudent := func(_ http.ResponseWriter, r *http.Request, a *coursework.Assignment) (any, error) {
 		if s := routes.hub.student(number(r.PathValue("student"))); s != nil {
 			return serve(r, s, a)
 		}
 		return nil, problem.ErrNotFound
-	})
+	}
+	routes.forAssignment(method, "students/{student}/"+name, withStudent)
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/internal/problem"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/web"
@@ -34,7 +34,7 @@ func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, s
 			return nil, err
 		}
 		defer done()
-		defer h.gate.Streams.Track(r, h.currentKey(s))()
+		defer h.gate.Streams.Track(r, s.currentKey())()
 		return serve(w, r, s)
 	}), maxBytes))
 }
@@ -42,14 +42,14 @@ func (h *hub) studentRoute(mux *http.ServeMux, pattern string, maxBytes int64, s
 func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 	route := func(pattern string, serve handlerFor[*student]) { h.studentRoute(mux, pattern, maxStudentBytes, serve) }
 	route("GET /api/me", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
-		me := map[string]string{"name": h.nameOf(s), "link": h.linkOf(s), "user": h.gate.Proxy.User(r)}
-		h.locked(func() { me["ripple"] = "ripple/" + s.token + "/" })
-		return me, nil
+		return map[string]string{
+			"name": s.Name(), "link": h.linkOf(s), "user": h.gate.Proxy.User(r), "ripple": "ripple/" + s.rippleToken() + "/",
+		}, nil
 	})
 	route("POST /api/remember", func(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
 		remember, err := decode[bool](r)
 		if err == nil {
-			h.gate.SetKey(w, r, signin.Student, h.currentKey(s), remember)
+			h.gate.SetKey(w, r, signin.Student, s.currentKey(), remember)
 		}
 		return nil, err
 	})
@@ -58,14 +58,14 @@ func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 	route("GET /api/assignments/{id}/files.zip", h.serveOwnFiles)
 	route("POST /api/start", h.startExam)
 	route("GET /api/socket", h.serveStudentSocket)
-	route("POST /api/practice", h.openPractice)
+	route("POST /api/practice", openPractice)
 	route("POST /api/open", h.openAssignment)
 	route("POST /api/restart", func(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
 		form, err := decode[struct{ Erase bool }](r)
 		if err != nil {
 			return nil, err
 		}
-		return nil, h.restart(s, form.Erase, number(r.URL.Query().Get("assignment")))
+		return nil, s.workspace.Restart(form.Erase, number(r.URL.Query().Get("assignment")))
 	})
 	route("POST /api/help", h.askForHelp)
 	route("GET /api/replies", h.serveReplies)
@@ -74,14 +74,14 @@ func (h *hub) addStudentRoutes(mux *http.ServeMux) {
 	for _, pattern := range forwarded {
 		route(pattern, func(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
 			if r.Method == http.MethodPost {
-				h.touch(s)
+				s.workspace.Touch()
 			}
 			return nil, h.forward(w, r, s, path.Base(r.URL.Path))
 		})
 	}
 }
 
-func (h *hub) linkOf(s *student) string { return h.URL.String() + "#" + h.currentKey(s) }
+func (h *hub) linkOf(s *student) string { return h.URL.String() + "#" + s.currentKey() }
 
 // admit limits the rate and number of one student's requests. s may be nil.
 func admit(r *http.Request, s *student) (done func(), err error) {
@@ -97,43 +97,22 @@ func admit(r *http.Request, s *student) (done func(), err error) {
 	return func() { <-s.slots }, nil
 }
 
-func (h *hub) openAssignment(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
-	form, err := decode[struct{ Assignment int64 }](r)
-	if err != nil {
-		return nil, err
-	}
-	if a := h.assignment(form.Assignment); a == nil || h.phaseFor(s, a.ID) != classdb.Opened {
-		return nil, errors.New("this assignment is not open")
-	}
-	s.life.Lock()
-	defer s.life.Unlock()
-	return nil, h.switchTo(s, form.Assignment)
-}
-
 // forward passes a request to the student's exercise. The response keeps none of the container's headers.
 func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route string) error {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return err
 	}
-	var running *run
-	var solved bool
-	h.locked(func() {
-		running = s.run
-		solved = s.status.Solved
-	})
+	state := s.workspace.State()
+	running := state.Run
 	if running == nil {
-		return problem.New(http.StatusServiceUnavailable, "your container is not running")
+		return errNoContainer
 	}
-	if err := running.checkAssignment(r); err != nil {
+	if err := checkAssignment(r, running); err != nil {
 		return err
 	}
-	switch a := h.assignment(running.assignment); {
-	case !strings.HasPrefix(route, "page/"):
-	case a.Exam: // the ripple reads the whole database
-		return problem.New(http.StatusForbidden, "an exam has no ripple")
-	case a.exercise.Traits().Unaided != "" && !solved: // its findings would be a hint that nothing records
-		return problem.New(http.StatusForbidden, "a drill has no ripple until it is solved")
+	if err := checkRoute(route, h.course.Get(running.Assignment), state.Status.Solved); err != nil {
+		return err
 	}
 	target := "/exercise/" + route + "?" + r.URL.Query().Encode()
 	if route != "page/feed" {
@@ -156,6 +135,18 @@ func (h *hub) forward(w http.ResponseWriter, r *http.Request, s *student, route 
 	return nil
 }
 
+// checkRoute rejects the routes that would reveal an answer.
+func checkRoute(route string, a *coursework.Assignment, solved bool) error {
+	switch {
+	case !strings.HasPrefix(route, "page/"):
+	case a.Exam: // the ripple reads the whole database
+		return problem.New(http.StatusForbidden, "an exam has no ripple")
+	case a.Exercise.Traits().Unaided != "" && !solved: // its findings would be a hint that nothing records
+		return problem.New(http.StatusForbidden, "a drill has no ripple until it is solved")
+	}
+	return nil
+}
+
 type flusher struct{ w http.ResponseWriter }
 
 func (f flusher) Write(p []byte) (int, error) {
@@ -169,13 +160,13 @@ var rippleRoutes = strings.Fields("feed ripple state findings version row entry 
 // serveRipple serves the web UI for a student's cluster: the hub's own files, and the container's data. Those scripts
 // were written for a server that they can trust, so they run in a sandbox, with an origin of their own and no cookies.
 func (h *hub) serveRipple(w http.ResponseWriter, r *http.Request) (any, error) {
-	s := h.find(func(s *student) bool { return signin.EqualSecrets(s.token, r.PathValue("token")) })
+	s := h.find(func(s *student) bool { return signin.EqualSecrets(s.rippleToken(), r.PathValue("token")) })
 	done, err := admit(r, s)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	defer h.gate.Streams.Track(r, h.currentKey(s))()
+	defer h.gate.Streams.Track(r, s.currentKey())()
 	w.Header().Set("Content-Security-Policy", policy+"; frame-ancestors 'self'; sandbox allow-scripts allow-downloads")
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	switch name := r.PathValue("name"); {

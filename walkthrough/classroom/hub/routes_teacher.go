@@ -9,6 +9,7 @@ import (
 
 	"kuberow/walkthrough/classroom/exercise"
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
@@ -25,22 +26,23 @@ func (h *hub) addAssignmentRoutes(routes staffRoutes) {
 	routes.add("POST", "assignments", h.addAssignment)
 	routes.add("GET", "schedule", h.serveSchedule)
 	routes.add("POST", "schedule", h.receiveSchedule)
-	routes.forAssignment("POST", "open", func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+	post := func(name string, serve handlerFor[*coursework.Assignment]) { routes.forAssignment("POST", name, serve) }
+	post("open", func(_ http.ResponseWriter, r *http.Request, a *coursework.Assignment) (any, error) {
 		open, err := decode[bool](r)
 		if err != nil {
 			return nil, err
 		}
-		return nil, h.setOpen(a.ID, open)
+		return nil, h.course.SetOpen(a.ID, open)
 	})
-	routes.forAssignment("POST", "delete", func(_ http.ResponseWriter, _ *http.Request, a *assignment) (any, error) {
-		return nil, h.deleteAssignment(a.ID)
+	post("delete", func(_ http.ResponseWriter, _ *http.Request, a *coursework.Assignment) (any, error) {
+		return nil, h.course.Delete(a.ID)
 	})
-	routes.forAssignment("POST", "settings", func(_ http.ResponseWriter, r *http.Request, a *assignment) (any, error) {
+	post("settings", func(_ http.ResponseWriter, r *http.Request, a *coursework.Assignment) (any, error) {
 		form, err := decode[classdb.SettingsForm](r)
 		if err != nil {
 			return nil, err
 		}
-		return nil, h.configure(a.ID, form)
+		return nil, h.course.Configure(a.ID, form)
 	})
 }
 
@@ -61,29 +63,32 @@ func (h *hub) addHelpRoutes(routes staffRoutes) {
 func (h *hub) addGradeRoutes(routes staffRoutes) {
 	routes.add("GET", "grades.csv", h.exportAll)
 	routes.add("POST", "gradebook", h.serveCourseGradebook)
-	routes.forStudent("GET", "extension", h.serveExtensions)
-	routes.forStudent("POST", "extension", h.extendAll)
-	routes.forGrade("POST", "attempt", h.grantAttempt)
+	routes.forStudent("GET", "extension", serveExtensions)
+	routes.forStudent("POST", "extension", extendAll)
+	routes.forGrade("POST", "attempt", grantAttempt)
 	routes.forAssignment("GET", "grades.csv", h.exportAssignment)
 	routes.forAssignment("GET", "submissions.zip", h.serveSubmissions)
 	routes.forAssignment("GET", "files.zip", h.serveAllFiles)
 	routes.forAssignment("GET", "students/{student}/files.zip", h.serveStudentFiles)
 	routes.forAssignment("POST", "gradebook", h.serveGradebook)
-	routes.forGrade("GET", "grade", func(_ *http.Request, s *student, a *assignment) (any, error) {
+	routes.forGrade("GET", "grade", func(_ *http.Request, s *student, a *coursework.Assignment) (any, error) {
 		return h.feedback(s, a)
 	})
-	routes.forGrade("POST", "retry", func(_ *http.Request, s *student, a *assignment) (any, error) {
-		return nil, h.retry(s, a)
+	routes.forGrade("POST", "retry", func(_ *http.Request, s *student, a *coursework.Assignment) (any, error) {
+		// This repeats a failed collection, and the grading of submissions that got no score, such as after a timeout.
+		defer h.grader.Wake()
+		s.workspace.RetryCollecting(a.ID)
+		return nil, h.db.Submissions.Retry(s.Pair(a.ID))
 	})
-	routes.forGrade("POST", "extension", func(r *http.Request, s *student, a *assignment) (any, error) {
+	routes.forGrade("POST", "extension", func(r *http.Request, s *student, a *coursework.Assignment) (any, error) {
 		e, err := decode[classdb.Extension](r)
 		if err != nil {
 			return nil, err
 		}
-		return nil, h.extend(s, a, e)
+		return nil, s.Extend(a, e)
 	})
-	routes.forGrade("POST", "override", func(r *http.Request, s *student, a *assignment) (any, error) {
-		o, err := decode[gradeForm](r)
+	routes.forGrade("POST", "override", func(r *http.Request, s *student, a *coursework.Assignment) (any, error) {
+		o, err := decode[coursework.GradeForm](r)
 		if err != nil {
 			return nil, err
 		}
@@ -92,11 +97,11 @@ func (h *hub) addGradeRoutes(routes staffRoutes) {
 			return nil, errNotStaff
 		}
 		o.GradedBy = who.Name
-		return nil, h.setOverride(s, a, o)
+		return nil, s.SetOverride(a, o)
 	})
 }
 
-func (h *hub) serveSubmissions(w http.ResponseWriter, _ *http.Request, a *assignment) (any, error) {
+func (h *hub) serveSubmissions(w http.ResponseWriter, _ *http.Request, a *coursework.Assignment) (any, error) {
 	w.Header().Set("Content-Type", "application/zip")
 	return nil, h.writeSubmissions(a, w)
 }
@@ -119,9 +124,9 @@ func catalog(_ http.ResponseWriter, r *http.Request) (any, error) {
 
 // preview is an assignment that the teacher has yet to confirm.
 type preview struct {
-	*assignment
-	Replaces *assignment `json:"replaces"` // has its name; may be nil
-	Twin     *assignment `json:"twin"`     // has its title; may be nil
+	*coursework.Assignment
+	Replaces *coursework.Assignment `json:"replaces"` // has its name; may be nil
+	Twin     *coursework.Assignment `json:"twin"`     // has its title; may be nil
 }
 
 // assigned is the response once the teacher has confirmed.
@@ -136,34 +141,34 @@ func (h *hub) addAssignment(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 	if r.URL.Query().Has("preview") {
-		a.Settings = h.defaultSettings(a)
-		return preview{a, h.replacedBy(a), h.twinOf(a)}, nil
+		a.Settings = h.course.DefaultSettings(a)
+		return preview{a, h.course.ReplacedBy(a), h.course.TwinOf(a)}, nil
 	}
 	// The settings come with the assignment, so that it is not open in between. The page always sends them, and so
 	// does not reopen what it corrects.
 	given := r.URL.Query().Get("settings")
-	request := assignRequest{assignment: a, reopen: given == ""}
-	request.origin = classdb.Origin{Checksum: a.checksum, Base: a.files}
-	if err := json.Unmarshal([]byte(cmp.Or(given, "{}")), &request.form); err != nil {
+	var form classdb.SettingsForm
+	if err := json.Unmarshal([]byte(cmp.Or(given, "{}")), &form); err != nil {
 		return nil, err
 	}
-	warning, err := h.assign(request)
+	defer h.grader.Wake() // for the submissions of a corrected assignment
+	warning, err := h.course.Assign(h.ctx, a, form, given == "")
 	return assigned{a.ID, warning}, err
 }
 
 // requestedAssignment returns the archive in the body, or else built-in work. It reads no file of this machine.
-func requestedAssignment(r *http.Request) (*assignment, error) {
+func requestedAssignment(r *http.Request) (*coursework.Assignment, error) {
 	source, err := io.ReadAll(r.Body)
 	if err != nil {
 		return nil, err
 	}
 	text := r.URL.Query().Get("name")
 	if len(source) > 0 {
-		return fromArchive(r.Context(), text, source)
+		return coursework.FromArchive(r.Context(), text, source)
 	}
 	name, err := exercise.Parse(text)
 	if err != nil {
 		return nil, problem.New(http.StatusNotFound, err.Error())
 	}
-	return builtIn(r.Context(), name)
+	return coursework.BuiltIn(r.Context(), name)
 }

@@ -10,7 +10,7 @@ func TestDatesAndExtensions(t *testing.T) {
 	at := func(utc, want string) {
 		t.Helper()
 		c.setTime(utc)
-		if got := fmt.Sprintf("%s %s", c.phaseFor(c.ada, 2), c.phaseFor(c.grace, 2)); got != want {
+		if got := fmt.Sprintf("%s %s", c.ada.Phase(2), c.grace.Phase(2)); got != want {
 			t.Errorf("at %s, Ada and Grace have %q, want %q", utc, got, want)
 		}
 	}
@@ -39,7 +39,7 @@ func TestDatesAndExtensions(t *testing.T) {
 
 func TestInvalidSettingsChangeNothing(t *testing.T) {
 	c := newCourse(t)
-	before := c.assignment(2)
+	before := c.course.Get(2)
 	for form, reason := range map[string]string{
 		`{"due": "2030-03-31T02:30", "timeZone": "Europe/Berlin"}`: "does not exist",
 		`{"due": "2030-10-27T02:30", "timeZone": "Europe/Berlin"}`: "occurs twice",
@@ -54,7 +54,7 @@ func TestInvalidSettingsChangeNothing(t *testing.T) {
 	} {
 		c.rejects("POST assignments/2/settings", form, reason)
 	}
-	if c.assignment(2) != before {
-		t.Errorf("the settings are now %+v", c.assignment(2).Settings)
+	if c.course.Get(2) != before {
+		t.Errorf("the settings are now %+v", c.course.Get(2).Settings)
 	}
 }

@@ -13,7 +13,7 @@ func TestRecordNamesEachCause(t *testing.T) {
 	c.db.SQLForTests().MustExec(`UPDATE submission SET points = 0, maximum = 0, note = 'grading timed out'`)
 	c.must("POST assignments/2/students/1/retry", "")
 	check(t, c.store(c.ada.ID, 2, []byte("damaged"), false))
-	check(t, c.gradePending())
+	check(t, c.grader.GradePending(c.ctx))
 	c.must("POST assignments/2/settings", `{"counts": "best"}`)
 	c.must("POST assignments/2/students/1/override", `{"comment": "This changes no score."}`)
 	c.must("POST assignments/2/students/1/override", `{"points": 13.5, "maximum": 20}`)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/grading"
 	"kuberow/walkthrough/classroom/lab"
 )
 
@@ -184,16 +185,16 @@ func (l *ledger) work() {
 
 // submit does what the hub does if the student's current container announces a submission.
 func (l *ledger) submit(s *student, points, worth int) {
-	s.status.Submission = fmt.Sprint(l.random.Uint64())
-	wanted, err := l.hasUnconfirmed(s, &run{assignment: s.Assignment})
-	check(l.t, err)
-	if !wanted {
+	file := fmt.Append(nil, l.random.Uint64())
+	current := s.workspace.State().Assignment
+	if !l.hub.course.IsGraded(current) {
 		return
 	}
-	check(l.t, l.store(s.ID, s.Assignment, []byte(s.status.Submission), false))
+	check(l.t, l.store(s.ID, current, file, false))
 	pending, err := l.db.Submissions.Pending()
 	check(l.t, err)
-	result, err := storable(lab.Handin{Results: []lab.Result{{Points: points, Passed: true}, {Points: worth - points}}})
+	criteria := []lab.Result{{Points: points, Passed: true}, {Points: worth - points}}
+	result, err := grading.Storable(lab.Handin{Results: criteria})
 	check(l.t, err)
 	check(l.t, l.db.Submissions.SetResults(pending, []classdb.Result{result}))
 }

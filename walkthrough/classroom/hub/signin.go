@@ -42,13 +42,13 @@ func (h *hub) login(w http.ResponseWriter, r *http.Request) (any, error) {
 }
 
 func (h *hub) studentWith(key string) *student {
-	return h.find(func(s *student) bool { return signin.EqualSecrets(s.Key, key) })
+	return h.find(func(s *student) bool { return signin.EqualSecrets(s.currentKey(), key) })
 }
 
 // studentOf returns nil for a stranger. The proxy's user outranks a cookie, which someone else may have left behind.
 func (h *hub) studentOf(r *http.Request) *student {
 	if user := h.gate.Proxy.User(r); user != "" {
-		return h.find(func(s *student) bool { return s.person().SignsInAs(user) })
+		return h.find(func(s *student) bool { return s.Person().SignsInAs(user) })
 	}
 	return h.studentWith(h.gate.Cookie(r, signin.Student))
 }

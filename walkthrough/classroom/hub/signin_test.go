@@ -52,8 +52,8 @@ func TestEveryKeyCanBeReplaced(t *testing.T) {
 	c := newCourse(t)
 	c.must("POST assistants", `{"name": "Tess"}`)
 	staffKeys := []string{c.key(), c.gate.Staff()[1].Key}
-	ada := c.cookie(signin.Student, c.ada.Key)
-	grace := c.cookie(signin.Student, c.grace.Key)
+	ada := c.cookie(signin.Student, c.ada.currentKey())
+	grace := c.cookie(signin.Student, c.grace.currentKey())
 	ripple := "GET /ripple/" + c.ada.token + "/"
 	code := c.code()
 	for _, path := range []string{"key", "assistants/1/key", "students/1/key", "code"} {
@@ -71,7 +71,7 @@ func TestEveryKeyCanBeReplaced(t *testing.T) {
 
 func TestCookieIsLimitedToTheClassAndTheSession(t *testing.T) {
 	c := newCourse(t)
-	cookie := c.send("POST /api/login", `{"role": "student", "key": "`+c.ada.Key+`"}`).Result().Cookies()[0]
+	cookie := c.send("POST /api/login", `{"role": "student", "key": "`+c.ada.currentKey()+`"}`).Result().Cookies()[0]
 	if cookie.Path != "/k8s/" || cookie.MaxAge != 0 {
 		t.Errorf("signing in sets %v", cookie)
 	}
@@ -90,7 +90,7 @@ func TestUserHeaderNeedsTheTrustedProxy(t *testing.T) {
 	expect(t, c.send("GET /api/teacher/class", "", "X-User", "tess"), 401, "")
 
 	c.gate.Proxy.Trusted = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
-	leftBehind := c.cookie(signin.Student, c.grace.Key)
+	leftBehind := c.cookie(signin.Student, c.grace.currentKey())
 	expect(t, c.send("GET /api/me", "", append(leftBehind, "X-User", "AL")...), 200, "Ada")
 	expect(t, c.send("GET /api/me", "", append(leftBehind, "X-User", "Grace")...), 401, "")
 	expect(t, c.send("GET /api/teacher/class", "", "X-User", "tess"), 200, "")

@@ -16,6 +16,7 @@ import (
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/internal/problem"
+	"kuberow/walkthrough/classroom/hub/internal/workspaces"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -91,7 +92,7 @@ func (c *socket) sendView(v view) error {
 
 func (c *socket) Write(p []byte) (int, error) { return len(p), c.send(websocket.BinaryMessage, p) }
 
-func (c *socket) end(why ending) {
+func (c *socket) end(why workspaces.Ending) {
 	_ = c.send(websocket.CloseMessage, websocket.FormatCloseMessage(int(why), ""))
 	_ = c.Close()
 }
@@ -110,7 +111,7 @@ func (c *socket) receive(ctx context.Context, s *student, input func(context.Con
 }
 
 // showTerminal sends a terminal's output until either side is gone. It fails only if it cannot open the terminal.
-func (c *socket) showTerminal(ctx context.Context, r *run, prefix string) error {
+func (c *socket) showTerminal(ctx context.Context, r *workspaces.Run, prefix string) error {
 	recent, next, err := r.TerminalAt(ctx, prefix)
 	if err != nil {
 		return err
@@ -133,29 +134,27 @@ func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *stud
 	}
 	v, _ := h.viewOf(s)
 	_ = c.sendView(v) // so that the student can choose other work, even if this does not start
-	if r.URL.Query().Has("stay") && h.phaseFor(s, v.Assignment) != classdb.Opened {
-		c.end(closedAssignment)
+	if r.URL.Query().Has("stay") && s.Phase(v.Assignment) != classdb.Opened {
+		c.end(workspaces.ClosedAssignment)
 		return nil, nil
 	}
-	running, err := h.ensure(s)
-	h.locked(func() {
-		if s.tabs >= maxTabs {
-			err = errors.New("this class is open in too many of your tabs")
-		}
-	})
+	running, err := s.workspace.Ensure()
+	if s.currentPresence().tabs >= maxTabs {
+		err = errors.New("this class is open in too many of your tabs")
+	}
 	if err != nil {
 		v.Warning = err.Error()
-		v.Retry = errors.Is(err, errNoEngine) || errors.Is(err, errNotStarted)
+		v.Retry = errors.Is(err, workspaces.ErrNoEngine) || errors.Is(err, workspaces.ErrNotStarted)
 		_ = c.sendView(v)
-		c.end(failedToStart)
+		c.end(workspaces.FailedToStart)
 		return nil, nil //nolint:nilerr // the student got the error over the socket
 	}
-	h.relay(c, s, running, &s.tabs, func(ctx context.Context, kind int, data []byte) {
+	h.relay(c, s, running, &s.presence.tabs, func(ctx context.Context, kind int, data []byte) {
 		if kind == websocket.BinaryMessage {
-			h.touch(s)
+			s.workspace.Touch()
 			_, _ = running.Call(ctx, http.MethodPost, "/input", data, 0)
 		} else if size, ok := parseSize(data); ok {
-			h.update(s, func() { s.size = size })
+			s.update(func() { s.presence.size = size })
 			_ = running.Post(ctx, "/size", size)
 		}
 	})
@@ -163,21 +162,20 @@ func (h *hub) serveStudentSocket(w http.ResponseWriter, r *http.Request, s *stud
 }
 
 func (h *hub) serveTeacherSocket(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
-	var running *run
-	h.locked(func() { running = s.run })
+	running := s.workspace.State().Run
 	if running == nil {
 		return nil, problem.New(http.StatusConflict, "this student's container is not running")
 	}
 	if c := h.upgrade(w, r); c != nil {
-		h.relay(c, s, running, &s.watchers, func(context.Context, int, []byte) {})
+		h.relay(c, s, running, &s.presence.watchers, func(context.Context, int, []byte) {})
 	}
 	return nil, nil
 }
 
 // relay serves a socket until either side is gone. It counts itself in count meanwhile.
-func (h *hub) relay(c *socket, s *student, r *run, count *int, input func(context.Context, int, []byte)) {
-	h.update(s, func() { *count++ })
-	defer h.update(s, func() { *count-- })
+func (h *hub) relay(c *socket, s *student, r *workspaces.Run, count *int, input func(context.Context, int, []byte)) {
+	s.update(func() { *count++ })
+	defer s.update(func() { *count-- })
 	ctx, cancel := context.WithCancel(h.ctx)
 	defer cancel()
 	go func() {
@@ -200,7 +198,5 @@ func (h *hub) relay(c *socket, s *student, r *run, count *int, input func(contex
 			err = c.sendView(v)
 		}
 	}
-	var why ending
-	h.locked(func() { why = r.ending })
-	c.end(why)
+	c.end(r.Ending())
 }

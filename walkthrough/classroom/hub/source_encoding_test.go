@@ -10,19 +10,20 @@ import (
 
 	"kuberow/internal/base/archive"
 	"kuberow/walkthrough/classroom/exercise"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/lab"
 	"kuberow/walkthrough/classroom/lesson"
 )
 
 func TestStoredExerciseInUTF16WithoutBOMOpens(t *testing.T) {
-	isOwn := func(a *assignment) bool { return a.Source != nil }
+	isOwn := func(a *coursework.Assignment) bool { return a.Source != nil }
 	for kind, create := range map[string]func(string) error{"lesson": lesson.Create, "lab": lab.New} {
 		for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
 			t.Chdir(t.TempDir())
 			check(t, create("week"))
 			h, err := openWithoutEngine(t.Context(), Config{File: "class.db", Assign: []string{"week"}, Log: io.Discard})
 			check(t, err)
-			before := h.assignments[slices.IndexFunc(h.assignments, isOwn)]
+			before := h.course.All()[slices.IndexFunc(h.course.All(), isOwn)]
 			folder, err := archive.Read(t.Context(), "week.zip", before.Source, exercise.Markers()...)
 			check(t, err)
 			for name, text := range folder.Files {
@@ -39,9 +40,9 @@ func TestStoredExerciseInUTF16WithoutBOMOpens(t *testing.T) {
 
 			h, err = openWithoutEngine(t.Context(), Config{File: "class.db", Log: io.Discard})
 			check(t, err)
-			after := h.assignments[slices.IndexFunc(h.assignments, isOwn)]
-			if after.Title != before.Title || after.exercise.Edition().Identity != before.exercise.Edition().Identity {
-				t.Errorf("%s: got %q, %v; want %q", kind, after.Title, after.exercise.Edition(), before.Title)
+			after := h.course.All()[slices.IndexFunc(h.course.All(), isOwn)]
+			if after.Title != before.Title || after.Exercise.Edition().Identity != before.Exercise.Edition().Identity {
+				t.Errorf("%s: got %q, %v; want %q", kind, after.Title, after.Exercise.Edition(), before.Title)
 			}
 			check(t, h.db.Close())
 		}

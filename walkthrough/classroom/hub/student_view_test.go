@@ -2,7 +2,6 @@ package hub
 
 import (
 	"fmt"
-	"net/http/httptest"
 	"strings"
 	"testing"
 )
@@ -19,10 +18,9 @@ func TestOnlyFullPointsAreDone(t *testing.T) {
 
 func TestUnsolvedDrillHasNoRipple(t *testing.T) {
 	h := newHub(t, "drill:7", "admin-drill:7")
-	for _, a := range h.graded() {
-		s := &student{run: &run{assignment: a.ID}}
+	for _, a := range h.course.Graded() {
 		for _, route := range rippleRoutes {
-			err := h.forward(httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil), s, "page/"+route)
+			err := checkRoute("page/"+route, a, false)
 			if !strings.Contains(fmt.Sprint(err), "until it is solved") {
 				t.Errorf("%s, %s: got %v", a.Kind, route, err)
 			}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/manual"
 )
 
@@ -41,7 +42,7 @@ func (c *course) reopen(command Config) {
 	h, err := openWithoutEngine(c.t.Context(), command)
 	check(c.t, err)
 	c.hub = h
-	check(c.t, h.assignWaiting())
+	check(c.t, h.course.AssignWaiting(h.ctx, h.arguments))
 }
 
 // addStudent stops the student's loop, which would need an engine.
@@ -60,11 +61,11 @@ const loadLine = "POST schedule?start=2030-03-18&timeZone=Europe/Berlin"
 
 func (c *course) expectEffects(line, schedule, want string) {
 	c.t.Helper()
-	var response struct{ Changes []plannedChange }
+	var response struct{ Changes []coursework.Change }
 	check(c.t, json.Unmarshal([]byte(c.must(line, schedule)), &response))
 	got := ""
 	for _, change := range response.Changes {
-		if change.Effect != unaffected {
+		if change.Effect != coursework.Unaffected {
 			got += fmt.Sprintln(change.After.Name, change.Effect)
 		}
 	}
@@ -119,8 +120,8 @@ func TestEditedScheduleKeepsWhatTheStaffChanged(t *testing.T) {
 	c.must("POST assignments/6/students/1/override", `{"points": 1, "maximum": 1}`)
 
 	const edited = "weeks: [{break: B}, {title: A, exercises: [1, 2, 3, 4, 7]}]"
-	kept := fmt.Sprintf("2 %s\n3 %s\n4 %s\n", keptSettings, keptClosed, keptDeleted)
-	want := fmt.Sprintf("1 rescheduled\n%s7 new\n5 %s\n6 %s\n", kept, keptUnlisted, withdrawn)
+	kept := fmt.Sprintf("2 %s\n3 %s\n4 %s\n", coursework.KeptSettings, coursework.KeptClosed, coursework.KeptDeleted)
+	want := fmt.Sprintf("1 rescheduled\n%s7 new\n5 %s\n6 %s\n", kept, coursework.KeptUnlisted, coursework.Withdrawn)
 	c.expectEffects(loadLine+"&preview", edited, want)
 	c.expectEffects(loadLine, edited, want)
 
@@ -159,7 +160,7 @@ func TestZoneAbbreviationNamesItsRegion(t *testing.T) {
 	c := openQuietly(t, Config{Schedule: "workshop", Start: "2030-09-02", TimeZone: "EST"}, "2030-08-01T00:00")
 	for range 2 {
 		c.logged("use the zone America/New_York")
-		if a := c.assignment(2); a.FormatTime(a.OpensAt) != "2030-09-02T09:00:00-05:00" {
+		if a := c.course.Get(2); a.FormatTime(a.OpensAt) != "2030-09-02T09:00:00-05:00" {
 			t.Errorf("the first lesson opens at %s", a.FormatTime(a.OpensAt))
 		}
 		c.reopen(c.Config)
@@ -180,7 +181,7 @@ func TestAmbiguousScheduleWarnsAndKeepsItsDates(t *testing.T) {
 		expect(t, c.asStaff(c.key(), loadLine+"&preview", plan), 200, warning)
 		c.reopen(c.Config) // an unchanged file is not loaded again, but its warnings are repeated
 	}
-	if a := c.assignment(3); a.FormatTime(a.DueAt) != "2030-04-01T23:59:00Z" {
+	if a := c.course.Get(3); a.FormatTime(a.DueAt) != "2030-04-01T23:59:00Z" {
 		t.Errorf("lesson 2 is due at %s", a.FormatTime(a.DueAt))
 	}
 }

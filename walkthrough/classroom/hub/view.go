@@ -5,64 +5,63 @@ import (
 	"net/http"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
 // view is what a student's page shows.
 type view struct {
-	Name        string            `json:"name"`
-	Assignments []*assignment     `json:"assignments"` // Open applies to this student
-	Assignment  int64             `json:"assignment"`
-	Submitted   map[int64]int64   `json:"submitted"` // when the student last submitted, by assignment
-	Done        map[int64]bool    `json:"done"`      // see isDone
-	Status      workspace.Status  `json:"status"`
-	Size        workspace.Size    `json:"size"`
-	Waiting     bool              `json:"waiting"` // for help
-	Replies     []classdb.Reply   `json:"replies"` // the unread ones
-	Watched     bool              `json:"watched"`
-	Warning     string            `json:"warning"`
-	Exam        bool              `json:"exam"`
-	Grades      []classdb.Grade   `json:"grades"`
-	MovedFrom   int64             `json:"movedFrom"`
-	Now         int64             `json:"now"`      // the browser's clock may be wrong
-	Recovery    *classdb.Recovery `json:"recovery"` // of the current assignment
-	Retry       bool              `json:"retry"`    // the engine failed to start the container
-	Running     bool              `json:"running"`  // the student has a container
-	Groups      []group           `json:"groups"`
+	Name        string                   `json:"name"`
+	Assignments []*coursework.Assignment `json:"assignments"` // Open applies to this student
+	Assignment  int64                    `json:"assignment"`
+	Submitted   map[int64]int64          `json:"submitted"` // when the student last submitted, by assignment
+	Done        map[int64]bool           `json:"done"`      // see isDone
+	Status      workspace.Status         `json:"status"`
+	Size        workspace.Size           `json:"size"`
+	Waiting     bool                     `json:"waiting"` // for help
+	Replies     []classdb.Reply          `json:"replies"` // the unread ones
+	Watched     bool                     `json:"watched"`
+	Warning     string                   `json:"warning"`
+	Exam        bool                     `json:"exam"`
+	Grades      []classdb.Grade          `json:"grades"`
+	MovedFrom   int64                    `json:"movedFrom"`
+	Now         int64                    `json:"now"`      // the browser's clock may be wrong
+	Recovery    *classdb.Recovery        `json:"recovery"` // of the current assignment
+	Retry       bool                     `json:"retry"`    // the engine failed to start the container
+	Running     bool                     `json:"running"`  // the student has a container
+	Groups      []coursework.Group       `json:"groups"`
 }
 
 func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
+	changed = s.Changed()
 	now := h.now()
-	var graded []*assignment
-	h.locked(func() {
-		v = view{
-			Name: s.Name, Assignment: s.Assignment, Submitted: map[int64]int64{}, Status: s.status, Size: s.size,
-			Waiting: s.HelpAt > 0, Watched: s.watchers > 0, Warning: s.warning, MovedFrom: s.movedFrom, Now: now,
-			Running: s.Container != "", Done: map[int64]bool{},
-		}
-		for _, a := range h.assignments {
-			if a.Deleted && a.ID != s.Assignment {
-				continue
-			}
-			if a.grader != nil {
-				graded = append(graded, a)
-			}
-			own := *a
-			own.Open = a.Phase(s.record(a.ID), now) == classdb.Opened
-			v.Assignments = append(v.Assignments, &own)
-		}
-		changed = s.changed
-	})
-	v.Exam = h.assignment(v.Assignment).Exam
-	v.Groups = h.groups(graded)
-	for _, own := range v.Assignments {
-		if own.Practices != 0 {
-			own.Label = "Practice: " + h.contentOf(own).Label
-			own.Open = h.phaseFor(s, own.ID) == classdb.Opened
-		}
+	w := s.workspace.State()
+	p := s.currentPresence()
+	v = view{
+		Name: s.Name(), Assignment: w.Assignment, Submitted: map[int64]int64{}, Status: w.Status, Size: p.size,
+		Waiting: p.helpAt > 0, Watched: p.watchers > 0, Warning: w.Warning, MovedFrom: w.MovedFrom, Now: now,
+		Running: w.Container != "", Done: map[int64]bool{},
 	}
+	var graded []*coursework.Assignment
+	for _, a := range h.course.All() {
+		if a.Deleted && a.ID != w.Assignment {
+			continue
+		}
+		if a.Grader != nil {
+			graded = append(graded, a)
+		}
+		own := *a
+		own.Open = a.Phase(s.Record(a.ID), now) == classdb.Opened
+		if own.Practices != 0 {
+			own.Label = "Practice: " + h.course.ContentOf(a).Label
+			own.Open = s.Phase(a.ID) == classdb.Opened
+		}
+		v.Assignments = append(v.Assignments, &own)
+	}
+	v.Exam = h.course.Get(v.Assignment).Exam
+	v.Groups = h.course.Groups(graded)
 	grades, err := h.grades(graded, s)
-	recovery, unread := h.db.Work.Recovery(s.pair(v.Assignment)) // the playground has no grade
+	recovery, unread := h.db.Work.Recovery(s.Pair(v.Assignment)) // the playground has no grade
 	v.Recovery = recovery
 	if err := errors.Join(err, unread); err != nil {
 		v.Warning = "your scores could not be read: " + err.Error()
@@ -106,7 +105,7 @@ func (h *hub) serveView(_ http.ResponseWriter, _ *http.Request, s *student) (any
 // serveOwnGrades returns the feedback that the teacher has released.
 func (h *hub) serveOwnGrades(_ http.ResponseWriter, _ *http.Request, s *student) (any, error) {
 	all := []feedback{}
-	for _, a := range h.graded() {
+	for _, a := range h.course.Graded() {
 		f, err := h.feedback(s, a)
 		if err != nil {
 			return nil, err

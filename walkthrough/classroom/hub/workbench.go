@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"kuberow/walkthrough/classroom/hub/internal/problem"
+	"kuberow/walkthrough/classroom/hub/internal/workspaces"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -20,29 +21,41 @@ var (
 // workbenchRoutes adds the routes for the tools around a student's terminal.
 func (h *hub) workbenchRoutes(mux *http.ServeMux) {
 	h.studentRoute(mux, "GET /api/second", maxFormBytes, h.serveSecondSocket)
-	h.studentRoute(mux, "POST /api/upload", workspace.MaxTransferBytes, h.uploadFile)
-	h.studentRoute(mux, "GET /api/download", maxFormBytes, h.downloadFile)
-	h.studentRoute(mux, "GET /api/applications", maxFormBytes, h.listApplications)
+	h.studentRoute(mux, "POST /api/upload", workspace.MaxTransferBytes, uploadFile)
+	h.studentRoute(mux, "GET /api/download", maxFormBytes, downloadFile)
+	h.studentRoute(mux, "GET /api/applications", maxFormBytes, listApplications)
 	h.studentRoute(mux, "GET /api/image", maxFormBytes, h.serveImage)
 }
 
-// containerOf starts no container.
-func (h *hub) containerOf(s *student) (*run, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if s.run == nil {
-		return nil, errNoContainer
+// container starts none.
+func (s *student) container() (*workspaces.Run, error) {
+	if running := s.workspace.State().Run; running != nil {
+		return running, nil
 	}
-	return s.run, nil
+	return nil, errNoContainer
+}
+
+// checkAssignment refuses a request that names another assignment, which the student may have left on another device.
+// A save must name one.
+func checkAssignment(request *http.Request, r *workspaces.Run) error {
+	named := request.URL.Query().Get("assignment")
+	isSave := request.Method == http.MethodPost && request.URL.Path == "/api/file"
+	switch {
+	case named == "" && isSave:
+		return problem.New(http.StatusBadRequest, "the save names no assignment; copy your text, and reload the page")
+	case named != "" && number(named) != r.Assignment:
+		return workspaces.ErrOtherAssignment
+	}
+	return nil
 }
 
 // callExercise sends a request to the student's exercise, for as long as r lasts.
-func (h *hub) callExercise(r *http.Request, s *student, method, route string, body []byte) ([]byte, error) {
-	running, err := h.containerOf(s)
+func callExercise(r *http.Request, s *student, method, route string, body []byte) ([]byte, error) {
+	running, err := s.container()
 	if err != nil {
 		return nil, err
 	}
-	if err := running.checkAssignment(r); err != nil {
+	if err := checkAssignment(r, running); err != nil {
 		return nil, err
 	}
 	response, err := running.Call(r.Context(), method, "/exercise/"+route, body, workspace.MaxTransferBytes)
@@ -65,7 +78,7 @@ func containerProblem(err error) problem.Error {
 	return problem.New(http.StatusConflict, err.Error())
 }
 
-func (h *hub) uploadFile(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+func uploadFile(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
 	data, err := io.ReadAll(r.Body)
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		text := fmt.Sprintf("the file is larger than %d MiB", workspace.MaxTransferBytes>>20)
@@ -73,14 +86,14 @@ func (h *hub) uploadFile(_ http.ResponseWriter, r *http.Request, s *student) (an
 	} else if err != nil {
 		return nil, err
 	}
-	defer h.touch(s) // afterwards, because a save that runs meanwhile lacks the file
-	_, err = h.callExercise(r, s, http.MethodPost, "upload?"+r.URL.Query().Encode(), data)
+	defer s.workspace.Touch() // afterwards, because a save that runs meanwhile lacks the file
+	_, err = callExercise(r, s, http.MethodPost, "upload?"+r.URL.Query().Encode(), data)
 	return nil, err
 }
 
 // downloadFile responds with bytes that no browser displays, whatever the file's name and contents.
-func (h *hub) downloadFile(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
-	data, err := h.callExercise(r, s, http.MethodGet, "download?"+r.URL.Query().Encode(), nil)
+func downloadFile(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
+	data, err := callExercise(r, s, http.MethodGet, "download?"+r.URL.Query().Encode(), nil)
 	if err != nil {
 		return nil, err
 	}

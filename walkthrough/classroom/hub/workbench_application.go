@@ -24,21 +24,20 @@ import (
 
 const applicationSandbox = "sandbox allow-scripts allow-forms; frame-ancestors 'self'"
 
-// applicationToken needs the hub's mutex.
 func (s *student) applicationToken() string {
-	return fmt.Sprintf("%.16x", sha256.Sum256([]byte("application "+s.token)))
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte("application "+s.rippleToken())))
 }
 
-func (h *hub) listApplications(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
+func listApplications(_ http.ResponseWriter, r *http.Request, s *student) (any, error) {
 	var menu struct {
 		Prefix       string          `json:"prefix"`
 		Applications json.RawMessage `json:"applications"`
 	}
-	list, err := h.callExercise(r, s, http.MethodGet, "applications", nil)
+	list, err := callExercise(r, s, http.MethodGet, "applications", nil)
 	if err != nil {
 		return nil, err
 	}
-	h.locked(func() { menu.Prefix = "app/" + s.applicationToken() + "/" })
+	menu.Prefix = "app/" + s.applicationToken() + "/"
 	err = json.Unmarshal(list, &menu.Applications)
 	return menu, err
 }
@@ -71,7 +70,7 @@ func (h *hub) serveApplication(w http.ResponseWriter, r *http.Request) (any, err
 		return nil, err
 	}
 	body, _ := json.Marshal(request) // every field can be encoded
-	if body, err = h.callExercise(r, s, http.MethodPost, "application", body); err != nil {
+	if body, err = callExercise(r, s, http.MethodPost, "application", body); err != nil {
 		return nil, err
 	}
 	var response workspace.AppResponse

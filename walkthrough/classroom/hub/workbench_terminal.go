@@ -6,12 +6,13 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"kuberow/walkthrough/classroom/hub/internal/workspaces"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
 // serveSecondSocket connects to the second terminal of a running container. Its only view is the reason for a failure.
 func (h *hub) serveSecondSocket(w http.ResponseWriter, r *http.Request, s *student) (any, error) {
-	running, err := h.containerOf(s)
+	running, err := s.container()
 	if err != nil {
 		return nil, err
 	}
@@ -25,7 +26,7 @@ func (h *hub) serveSecondSocket(w http.ResponseWriter, r *http.Request, s *stude
 		defer cancel()
 		c.receive(ctx, s, func(ctx context.Context, kind int, data []byte) {
 			if kind == websocket.BinaryMessage {
-				h.touch(s)
+				s.workspace.Touch()
 				_, _ = running.Call(ctx, http.MethodPost, workspace.Second+"/input", data, 0)
 			} else if size, ok := parseSize(data); ok {
 				_ = running.Post(ctx, workspace.Second+"/size", size)
@@ -35,6 +36,6 @@ func (h *hub) serveSecondSocket(w http.ResponseWriter, r *http.Request, s *stude
 	if err := c.showTerminal(ctx, running, workspace.Second); err != nil {
 		_ = c.sendView(view{Warning: containerProblem(err).Text})
 	}
-	c.end(interrupted)
+	c.end(workspaces.Interrupted)
 	return nil, nil
 }

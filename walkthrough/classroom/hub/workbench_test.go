@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kuberow/walkthrough/classroom/hub/internal/coursework"
 	"kuberow/walkthrough/classroom/hub/internal/signin"
 	"kuberow/walkthrough/classroom/hub/workspace"
 	"kuberow/walkthrough/classroom/lab"
@@ -25,7 +26,7 @@ func TestApplicationTokenOpensNothingElse(t *testing.T) {
 	expect(t, h.send(own, "", "Sec-Fetch-Dest", "document"), 403, "only in the Application tab")
 	expect(t, h.send(own, "", "Sec-Fetch-Dest", "script", "Sec-Fetch-Site", "same-origin"), 403, "only in")
 	expect(t, h.send("GET /ripple/"+ada.applicationToken()+"/state", ""), 401, "")
-	expect(t, h.send("GET /app/wrong/target/", "", h.cookie(signin.Student, ada.Key)...), 401, "")
+	expect(t, h.send("GET /app/wrong/target/", "", h.cookie(signin.Student, ada.currentKey())...), 401, "")
 }
 
 func TestApplicationRedirectsStayInside(t *testing.T) {
@@ -56,13 +57,13 @@ func TestLabShowsOnlyTheImagesOfItsTask(t *testing.T) {
 	} {
 		check(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	a, err := parseAssignment(t.Context(), dir)
+	a, err := coursework.Parse(t.Context(), dir)
 	check(t, err)
-	if got, err := a.image(t.Context(), "./a%20plan.PNG"); got != "data:image/png;base64,cGxhbg==" {
+	if got, err := a.Image(t.Context(), "./a%20plan.PNG"); got != "data:image/png;base64,cGxhbg==" {
 		t.Errorf("got %q, %v", got, err)
 	}
 	for _, name := range []string{"answer.png", "grade.sql", "gone.png", ""} {
-		if got, err := a.image(t.Context(), name); err == nil {
+		if got, err := a.Image(t.Context(), name); err == nil {
 			t.Errorf("%s: got %s", name, got)
 		}
 	}
