@@ -3,6 +3,7 @@ package hub
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -113,4 +114,34 @@ func TestRosterPreviewShowsAnotherName(t *testing.T) {
 	c.must("POST roster", "Name,Login\nAda,al\n")
 	expect(t, c.asStaff(c.key(), "POST roster?preview", "Name,Login\nAda King,al\n"), 200, `"inFile":"Ada King"`)
 	expect(t, c.asStaff(c.key(), "POST roster?preview", "Login\nal\n"), 200, `"otherNames":null`)
+}
+
+func TestExcusedStudentIsNotReportedAsMissing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	c := openQuietly(t, Config{}, "2030-03-19T00:00")
+	c.must(loadLine, "weeks: [{title: Pods, exercises: [1, 2]}]")
+	for _, name := range []string{"Ada", "Grace", "Alan"} {
+		c.addStudent(name)
+	}
+	expectMissing := func(route string, want ...string) {
+		t.Helper()
+		_, report := c.fill(route, "Name\nAda\nGrace\nAlan\n")
+		_, missing, _ := strings.Cut(report, "no submission found")
+		for _, name := range []string{"Ada", "Grace", "Alan"} {
+			if strings.Contains(missing, name) != slices.Contains(want, name) {
+				t.Errorf("%s: want only %v missing, got:\n%s", route, want, report)
+			}
+		}
+	}
+	c.must("POST assignments/2/students/1/override", `{"points": 1, "maximum": 1}`)
+	c.must("POST assignments/3/students/1/override", `{"points": 1, "maximum": 1}`)
+	c.must("POST assignments/2/students/2/override", `{"excused": true}`)
+	expectMissing("assignments/2/gradebook", "Alan")
+	for _, route := range []string{"gradebook", "gradebook?by=week"} {
+		expectMissing(route, "Grace", "Alan") // she still owes lesson 2
+	}
+	c.must("POST assignments/3/students/2/override", `{"excused": true}`)
+	for _, route := range []string{"gradebook", "gradebook?by=week"} {
+		expectMissing(route, "Alan")
+	}
 }

@@ -13,6 +13,7 @@ type Column struct {
 	Names   []string // its possible headings, in order of preference; an added column gets the first
 	Scores  []Score
 	Roster  []Person // everyone in the class, even without a score
+	Excused []Person // those who owe no work for it
 	Maximum float64  // of the scores; 0 if it is unknown
 	Scale   float64  // the maximum to convert them to; 0 for the one that the gradebook states
 
@@ -106,6 +107,23 @@ func (f *filling) matchEveryone(columns []Column) {
 	f.roster = IndexPeople(roster)
 	f.rowOf = map[Person]*student{}
 	f.matchEach(people, &f.report.Report, func(s *student, score Score) { f.rowOf[score.Person] = s })
+	f.omitExcused(columns)
+}
+
+// omitExcused keeps a student who is excused from every column out of the list of missing ones.
+func (f *filling) omitExcused(columns []Column) {
+	excusals := map[Person]int{}
+	for _, c := range columns {
+		for _, p := range c.Excused {
+			excusals[p]++
+		}
+	}
+	for p, count := range excusals {
+		rows, err := f.match(Score{Student: p.Name, Person: p})
+		if err == nil && count == len(columns) {
+			f.report.Missing = slices.DeleteFunc(f.report.Missing, func(label string) bool { return label == rows[0].label })
+		}
+	}
 }
 
 // fill enters scores in the current column.

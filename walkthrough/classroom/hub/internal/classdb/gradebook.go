@@ -96,6 +96,9 @@ func (b *Gradebook) Add(column lms.Column, assignments ...Scores) {
 		if t.excusedFrom != nil {
 			b.note("%s is excused from %s; %s.", t.Student, strings.Join(t.excusedFrom, " and "), effect)
 		}
+		if t.excusedFrom != nil && !t.counts {
+			column.Excused = append(column.Excused, t.Person)
+		}
 		if entered {
 			t.Absent = !t.hasEntry
 			column.Scores = append(column.Scores, t.Score)
