@@ -3,6 +3,7 @@ package hub
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -195,4 +196,27 @@ func TestStudentsSeeBreaks(t *testing.T) {
 	end := time.Date(2030, 4, 7, 22, 0, 0, 0, time.UTC).Unix()
 	want := fmt.Sprintf(`{"title":"2 weeks","startsAt":%d,"endsAt":%d}`, start, end)
 	expect(t, c.as(c.addStudent("Ada"), "GET /api/view", ""), 200, want)
+}
+
+func TestPreviewCountsTheStudentsWhoMustWait(t *testing.T) {
+	t.Chdir(t.TempDir())
+	c := openQuietly(t, Config{}, "2030-03-19T00:00")
+	c.must(loadLine, "weeks: [{title: A, exercises: [1, 2, 3]}]")
+	ada := c.addStudent("Ada")
+	grace := c.addStudent("Grace")
+	c.addStudent("Alan")
+	check(t, errors.Join(ada.MarkStarted(2), grace.MarkStarted(2), ada.MarkStarted(3)))
+	const later = "weeks: [{break: B}, {title: A, exercises: [1, 2, 3]}]"
+	const one = "1 student is working on it, and must wait until it opens again"
+	c.expectEffects(loadLine+"&preview", later,
+		"1 rescheduled; 2 students are working on it, and must wait until it opens again\n"+
+			"2 rescheduled; "+one+"\n3 rescheduled\n")
+	c.expectEffects(loadLine+"&preview", "due: Friday 17:00\nweeks: [{title: A, exercises: [1, 2, 3]}]",
+		"1 rescheduled\n2 rescheduled\n3 rescheduled\n")
+
+	// After the due date, only a student with an extension is still working.
+	c.must("POST assignments/2/students/2/extension", noonOf("2030-04-20"))
+	c.setTime("2030-03-26T00:00")
+	c.expectEffects(loadLine+"&preview", strings.Replace(later, "B", "2 weeks", 1),
+		fmt.Sprintf("1 %s; %s\n2 %[1]s\n3 %[1]s\n", coursework.Reopens, one))
 }

@@ -1,6 +1,7 @@
 package coursework
 
 import (
+	"fmt"
 	"slices"
 
 	"kuberow/walkthrough/classroom/hub/internal/classdb"
@@ -12,7 +13,7 @@ import (
 // Effect is what loading a schedule does to an assignment, in the words of the preview.
 type Effect string
 
-// The effects. The preview omits Unaffected.
+// The effects. The preview omits Unaffected, and noteInterrupted can extend the others.
 const (
 	Unaffected   Effect = ""
 	Added        Effect = "new"
@@ -62,6 +63,7 @@ func (c *Course) plan(t *Timetable) ([]Change, error) {
 			if change.Effect == Unaffected && labels[change.After.ID] != w.Label {
 				change.Effect = Regrouped
 			}
+			change.noteInterrupted(c.Students(), c.now())
 			delete(bases, change.After.ID)
 			changes = append(changes, change)
 		}
@@ -132,6 +134,28 @@ func (c *Change) effect(now int64) Effect {
 		return KeptSettings
 	}
 	return Unaffected
+}
+
+// noteInterrupted counts the students who have started the assignment, and would lose access until it opens again.
+func (c *Change) noteInterrupted(students []*Student, now int64) {
+	if c.Before == nil || c.After.OpensAt <= now {
+		return
+	}
+	working := 0
+	for _, s := range students {
+		r := s.Record(c.Before.ID)
+		if r.Started && c.Before.Phase(r, now) == classdb.Opened {
+			working++
+		}
+	}
+	if working == 0 {
+		return
+	}
+	who := fmt.Sprint(working, " students are")
+	if working == 1 {
+		who = "1 student is"
+	}
+	c.Effect += Effect("; " + who + " working on it, and must wait until it opens again")
 }
 
 // planUnlisted handles the assignments that only the last schedule lists.
