@@ -22,6 +22,7 @@ type rosterPlan struct {
 	Unlisted  []classdb.Member `json:"unlisted"` // they are not in the file, and stay in the class
 
 	OtherNames []otherName `json:"otherNames"` // they are in one of the lists above too
+	Warnings   []string    `json:"warnings"`   // whole sentences
 
 	Conflicts []string     `json:"conflicts"` // until the teacher chooses an anchor, the plan has nothing else
 	Corrected []correction `json:"corrected"`
@@ -156,6 +157,11 @@ func (plan *rosterPlan) merge(m classdb.Member, p lms.Person) {
 		plan.Unchanged = append(plan.Unchanged, m)
 	default:
 		plan.Updated = append(plan.Updated, merged)
+		if m.Account() == "" { // anyone with the class code can choose any name
+			plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is matched to %s by name only. "+
+				"If someone else may have joined under this name, choose Link and Replace the link after the import, "+
+				"and send the new link to its owner.", m.Name, p.Account()))
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 )
@@ -125,4 +126,26 @@ func TestListWithoutHeadingsKeepsItsFirstStudent(t *testing.T) {
 	c.must(line, file)
 	c.exports("links.csv", "Bo Li", map[string]string{"login": "bl"})
 	c.exports("links.csv", "Cy Young", map[string]string{"login": "cy"})
+}
+
+func TestImportWarnsOfAStudentWhoOnlyClaimedTheName(t *testing.T) {
+	h := newHub(t)
+	c := &course{hub: h, t: t}
+	expect(t, h.joinAs("Ada Lovelace", h.code()), 200, "")
+	const file = "Name,Email\nAda Lovelace,ada@example.org\nBo Li,bo@example.org\n"
+	warnings := func(line, file string) []string {
+		var plan struct{ Warnings []string }
+		check(t, json.Unmarshal([]byte(c.must(line, file)), &plan))
+		return plan.Warnings
+	}
+	for _, line := range []string{"POST roster?preview", "POST roster"} {
+		got := warnings(line, file)
+		if len(got) != 1 || !strings.Contains(got[0], "Ada Lovelace") || strings.Contains(got[0], "Bo Li") ||
+			!strings.Contains(got[0], "Replace the link") {
+			t.Errorf("%s: got the warnings %q", line, got)
+		}
+	}
+	if got := warnings("POST roster?preview", "Name,Email,ID\nAda Lovelace,ada@example.org,7\n"); got != nil {
+		t.Errorf("for a student who is matched by an account, got %q", got)
+	}
 }
