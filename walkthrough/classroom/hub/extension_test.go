@@ -102,7 +102,8 @@ func TestDueDatesFollowTheGeneralExtension(t *testing.T) {
 			i := r.IntN(len(all))
 			a := all[i]
 			path := fmt.Sprint("POST assignments/", i+2)
-			switch later := 60 + r.IntN(40); r.IntN(7) {
+			later := 60 + r.IntN(40)
+			switch r.IntN(7) {
 			case 0, 1:
 				until = later
 				c.must(extendAllLine, noonOf(day(until)))

@@ -49,7 +49,8 @@ func TestRemovedExerciseGetsNoZeros(t *testing.T) {
 	c.must(loadLine, "weeks: [{title: Pods, exercises: [1, 2]}]")
 	c.addStudent("Ada")
 	c.addStudent("Late")
-	c.must("POST students/2/extension", `{"until": "2030-04-05T12:00", "timeZone": "UTC"}`)
+	c.must("POST students/2/extension", noonOf("2030-04-05"))
+	c.must("POST assignments/3/students/2/extension", noonOf("2030-04-05")) // a record, which keeps the assignment
 	c.expectEffects(loadLine, "weeks: [{title: Pods, exercises: [1]}]", fmt.Sprintln(2, coursework.KeptUnlisted))
 	c.reopen(c.Config)
 	c.expectFilled("gradebook?by=week&zeros", "Name\nAda\nLate\n", "Name,Week 1\nAda,0\nLate,\n", "out of 1")
