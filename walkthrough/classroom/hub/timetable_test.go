@@ -152,7 +152,8 @@ func TestScheduledFolderIsCorrectedLikeAnArgument(t *testing.T) {
 
 func TestReleasedClassAdoptsASchedule(t *testing.T) {
 	c := newCourse(t)
-	c.expectEffects(loadLine, "weeks: [{title: A, exercises: [1, rollout]}]", "1 new\nrollout rescheduled\n")
+	c.expectEffects(loadLine, "weeks: [{title: A, exercises: [1, rollout]}]",
+		"1 new\nrollout rescheduled; 1 student is working on it, and must wait until it opens again\n")
 	c.exports("grades.csv", "Ada", map[string]string{"points": "20", "due at": "2030-03-24T23:59:00+01:00"})
 }
 
