@@ -22,13 +22,14 @@ const sleeper = `"template":{"metadata":{"labels":{"app":"a"}},"spec":{"restartP
 
 // jumpObjects have timers that are far apart. The node fails at once, and its pods are evicted five minutes later.
 var jumpObjects = [][2]string{
-	{"/apis/apps/v1/namespaces/default/deployments/web", `{"apiVersion":"apps/v1","kind":"Deployment","spec":{
+	{"/apis/apps/v1/namespaces/default/deployments/web", `{"apiVersion":"apps/v1","kind":"Deployment",
+		"metadata":{"name":"web"},"spec":{
 		"replicas":3,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},
 		"spec":{"containers":[{"name":"web","image":"nginx"}]}}}}`},
-	{"/apis/batch/v1/namespaces/default/cronjobs/hourly", `{"apiVersion":"batch/v1","kind":"CronJob",
+	{"/apis/batch/v1/namespaces/default/cronjobs/hourly", `{"apiVersion":"batch/v1","kind":"CronJob","metadata":{"name":"hourly"},
 		"spec":{"schedule":"25 * * * *","jobTemplate":{"spec":{"ttlSecondsAfterFinished":700,` + sleeper + `}}}}`},
 	{"/api/v1/nodes/node-2", `{"apiVersion":"v1","kind":"Node",
-		"metadata":{"annotations":{"` + simulate.NodeFailure + `":"` + simulate.Silent + `"}}}`},
+		"metadata":{"name":"node-2","annotations":{"` + simulate.NodeFailure + `":"` + simulate.Silent + `"}}}`},
 }
 
 // writesSQL describes each write but a heartbeat, without the generated names.

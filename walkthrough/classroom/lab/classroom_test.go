@@ -156,7 +156,7 @@ func TestGradeDownload(t *testing.T) {
 		t.Errorf("results.json: %s", out)
 	}
 	out, _ = runLab(t, 0, "grade", folder, "class.csv", "--gradescope")
-	contains(t, out, `"score": 0`, "Found 0 submissions")
+	contains(t, out, "{\n  \"output\": \"Found 0 submissions") // without a score
 
 	edit(t, folder, "grade.sql", "2.5 AS points", "'many' AS points")
 	_, log = runLab(t, 1, "grade", folder, "moodle.zip/"+zoe, "--roster=class.csv")

@@ -119,6 +119,8 @@ wrong:
 	if err := l.Try(t.Context(), "", &out); err != nil || strings.Contains(out.String(), "heron") {
 		t.Errorf("%v\n%s", err, &out)
 	}
+	expectText(t, "the summary", out.String(), "wrong1: as expected, 0 of 3 points\n")
+	must(t, l.Try(t.Context(), "wrong1", &out))
 	expectText(t, "the feedback", out.String(), "spec.type is ClusterIP, expected NodePort")
 
 	dir := t.TempDir()

@@ -107,7 +107,7 @@ const (
 
 func TestFoldersMayBeOneStudents(t *testing.T) {
 	l := twoObjects(t)
-	for second, warns := range map[string]bool{loginManifest: true, pageManifest + "---\n" + loginManifest: false} {
+	for second, isRefused := range map[string]bool{loginManifest: true, pageManifest + "---\n" + loginManifest: false} {
 		dir := writeRepositories(t, map[string]string{"one": pageManifest, "two": second})
 		class, err := l.Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
 		must(t, err)
@@ -116,11 +116,11 @@ func TestFoldersMayBeOneStudents(t *testing.T) {
 		must(t, class.CSV(&csv))
 		for _, out := range []string{table.String(), csv.String()} {
 			expectText(t, "the summary", out, "lab digest "+l.Digest())
-			if strings.Contains(out, "one student's work") != warns {
-				t.Errorf("want a warning: %t\n%s", warns, out)
-			}
 		}
-		must(t, os.WriteFile(filepath.Join(dir, "README.md"), nil, 0o600)) // as the warning says
+		if _, err := l.GradeWith(t.Context(), dir, Grading{Timeout: 10 * time.Minute}); (err != nil) != isRefused {
+			t.Errorf("got %v, want a refusal: %t", err, isRefused)
+		}
+		must(t, os.WriteFile(filepath.Join(dir, "README.md"), nil, 0o600))
 		class, err = l.Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
 		must(t, err)
 		if len(class.Handins) != 1 || !class.Handins[0].Passed() {

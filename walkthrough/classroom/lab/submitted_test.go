@@ -53,5 +53,6 @@ wrong:
 	if err := l.Try(t.Context(), "", &out); err != nil {
 		t.Errorf("%v\n%s", err, &out)
 	}
+	must(t, l.Try(t.Context(), "wrong1", &out))
 	expectText(t, "the feedback", out.String(), "does not count as ready until its container busybox has run for 6m4")
 }

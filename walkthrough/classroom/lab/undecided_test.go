@@ -29,7 +29,7 @@ func TestUndecidedWorkHasNoNumber(t *testing.T) {
 	for _, want := range []string{
 		"1 of 3 submissions graded, and 2 undecided. 1 scored the full 5 points; the median is 5.",
 		" 2 responds   1 ", "     5  ● ● ●   ada\n     ?  ● ? ·   bo, cy\n",
-		"no score until you decide\n  bo: review \"responds\": nginx did not run\n  cy:",
+		"no score until you decide: nginx did not run\n  \"responds\": bo, cy\n",
 	} {
 		expectText(t, "the summary", table.String(), want)
 	}
@@ -66,27 +66,18 @@ func TestUndecidedCriterionIsNoSuccess(t *testing.T) {
 	}
 }
 
-func TestGradescopeHidesAnUndecidedTotal(t *testing.T) {
+func TestGradescopeGetsNoScoreForUndecidedWork(t *testing.T) {
 	class := undecidedClass()
 	class.Handins = class.Handins[1:2]
 	class.Handins[0].Results[2].Review = "a secret"
 	class.hidden = []string{"is tidy"}
 	var out strings.Builder
 	must(t, class.Gradescope(&out))
-	var results struct {
-		Score  float64
-		Output string
-		Tests  []struct {
-			Score              float64
-			Status, Visibility string
+	expectText(t, "the feedback", out.String(), "nginx did not run")
+	for _, absent := range []string{`score"`, `"tests"`, "is tidy", "a secret"} {
+		if strings.Contains(out.String(), absent) {
+			t.Errorf("got %s in %s", absent, &out)
 		}
-	}
-	must(t, json.Unmarshal([]byte(out.String()), &results))
-	expectText(t, "the tests", results.Tests, "[{2 passed } {0  after_published} {0  after_published}]")
-	const want = "Submitted by bo\nThere is no total until the teacher has decided:\n" +
-		"- responds (3 points): nginx did not run\n- 1 hidden test"
-	if results.Score != 2 || results.Output != want {
-		t.Errorf("got %s", &out)
 	}
 }
 

@@ -79,7 +79,7 @@ func TestShellKeepsNoViews(t *testing.T) {
 
 func TestManualDescribesEveryView(t *testing.T) {
 	db, _ := releasedDatabase(t)
-	page := contents(t, "../../../docs/writing-labs.md")
+	page := contents(t, "../../../docs/writing-labs.md") + contents(t, "../../../docs/grading-reference.md")
 	columnsOf := func(query string) (columns []string) {
 		script := gradeviews.Prepend(query)
 		must(t, sqlquery.Read(t.Context(), db.DB, script, sqlquery.Limits{}, func(r *sql.Rows) (err error) {
