@@ -98,7 +98,9 @@ func (a *Attempt) back(ctx context.Context) (*Attempt, error) {
 	if err := restoreFiles(a.Desk.Dir(), b.Desk.Dir()); err != nil {
 		return nil, errors.Join(err, b.leave(io.Discard))
 	}
-	b.step, b.hints, b.sawSolution = a.step, a.hints, a.sawSolution
+	b.step = a.step
+	b.hints = a.hints
+	b.sawSolution = a.sawSolution
 	if err := b.exercise(ctx); err != nil {
 		return nil, errors.Join(err, b.leave(io.Discard))
 	}
@@ -128,7 +130,8 @@ func (a *Attempt) lastWrite(ctx context.Context) (origin int64, isNew bool, err 
 	if err != nil && !errors.Is(err, ripple.ErrNobody) {
 		return 0, false, err
 	}
-	isNew, a.newest = origin > a.newest, origin
+	isNew = origin > a.newest
+	a.newest = origin
 	return origin, isNew, nil
 }
 
@@ -169,7 +172,8 @@ func (a *Attempt) answersGuess() bool {
 func (a *Attempt) tell(ctx context.Context) (string, error) {
 	text := a.steps[a.step].text
 	if a.guess != "" && a.answersGuess() {
-		text, a.guess = "You guessed: "+a.guess+"\n\n"+text, ""
+		text = "You guessed: " + a.guess + "\n\n" + text
+		a.guess = ""
 	}
 	text = a.on.Markdown(a.names.ReplaceMarkdown(ctx, text))
 	if !a.exercising() {
@@ -190,7 +194,8 @@ func (a *Attempt) exercise(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	a.begun, a.exerciseStart = a.names.On(), a.Desk.Cluster().Store().Revision()
+	a.begun = a.names.On()
+	a.exerciseStart = a.Desk.Cluster().Store().Revision()
 	if _, _, err := a.lastWrite(ctx); err != nil {
 		return err
 	}
@@ -219,7 +224,8 @@ func (a *Attempt) Ran(ctx context.Context, words []string, status int) string {
 func (a *Attempt) respond(ctx context.Context, words []string, failed bool) string {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	step, typed := a.step, a.typed
+	step := a.step
+	typed := a.typed
 	text, err := a.answer(ctx, words, failed)
 	if err != nil {
 		text += fmt.Sprintf("%s: %v\n", checkerFailed, screen.Escape(err.Error()))

@@ -106,7 +106,13 @@ func (d *draft) reword() *draft {
 	}
 	for _, w := range d.entries("wrong") {
 		w["type"] = d.typos(w["type"])
-		w["red"] = facts[w["red"]]
+		if list, ok := w["red"].([]any); ok {
+			for i, fact := range list {
+				list[i] = facts[fact]
+			}
+		} else {
+			w["red"] = facts[w["red"]]
+		}
 	}
 	return d
 }

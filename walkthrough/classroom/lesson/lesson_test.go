@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -13,7 +14,7 @@ import (
 	"kuberow/walkthrough/classroom/play/typist"
 )
 
-var allWays = flag.Bool("all", false, "play the other right and wrong answers of every lesson, not of every fourth")
+var allWays = flag.Bool("all", false, "play every answer of every lesson, not only some answers of every fourth")
 
 // TestMain lets this binary be what is typed in a lesson.
 func TestMain(m *testing.M) {
@@ -54,10 +55,15 @@ func TestEveryWayThroughALessonEndsAsItsAuthorSays(t *testing.T) {
 				return
 			}
 			for _, e := range entries[1:] {
-				var shown strings.Builder
-				if err := a.Again(t.Context(), e, &shown); err != nil {
-					t.Errorf("way %d: %v\n%s", e.Number, err, &shown)
+				if !*allWays && len(e.Red) > 1 { // these would nearly double the time
+					continue
 				}
+				t.Run(strconv.Itoa(e.Number), func(t *testing.T) {
+					var shown strings.Builder
+					if err := a.Again(t.Context(), e, &shown); err != nil {
+						t.Errorf("%v\n%s", err, &shown)
+					}
+				})
 			}
 		})
 	}

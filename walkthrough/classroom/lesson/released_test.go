@@ -125,7 +125,7 @@ func TestReleasedSubmissionsGrade(t *testing.T) {
 	checks := edited.entries("checks")
 	checks[0]["fact"] = "drinks has both of Carla's changes"
 	checks[1]["fact"] = "Ben's changes were never undone"
-	edited.spec["wrong"] = []wrong{{Red: "Ben's changes were never undone"}}
+	edited.spec["wrong"] = []wrong{{Red: factList{"Ben's changes were never undone"}}}
 	for _, c := range []struct {
 		version      string
 		lesson       *Lesson

@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -92,8 +93,27 @@ type check struct {
 }
 
 type wrong struct {
-	Type string `json:"type"`
-	Red  string `json:"red"`
+	Type string   `json:"type"`
+	Red  factList `json:"red"` // of all checks that must fail
+}
+
+// factList is written as a list, or as a single fact.
+type factList []string
+
+func (f *factList) UnmarshalJSON(data []byte) error {
+	var list []string
+	if data[0] != '[' {
+		data = slices.Concat([]byte("["), data, []byte("]"))
+	}
+	err := json.Unmarshal(data, &list)
+	if err != nil { // YAML also accepts a number or a boolean as text, as it does for a check's fact
+		err = yamllimit.UnmarshalStrict(data, &list)
+	}
+	if err != nil {
+		return fmt.Errorf("red must be a fact or a list of facts: %w", err)
+	}
+	*f = list
+	return nil
 }
 
 // Open reads the lesson of a folder.
@@ -120,7 +140,8 @@ func fromFolder(folder *archive.Folder) (*Lesson, error) {
 		return nil, fmt.Errorf("read the lesson %s: %w", name, err)
 	}
 	l := &Lesson{Name: name, files: files}
-	readme, spec := l.files["README.md"], l.files["lesson.yaml"]
+	readme := l.files["README.md"]
+	spec := l.files["lesson.yaml"]
 	delete(l.files, "README.md")
 	delete(l.files, "lesson.yaml")
 	if err := yamllimit.UnmarshalStrict([]byte(spec), &l.spec); err != nil {
@@ -188,7 +209,8 @@ func normalizeName(files map[string][]byte, name string) bool {
 
 // escapeSpec escapes control characters in the parts of lesson.yaml that are printed.
 func (l *Lesson) escapeSpec() {
-	l.Debrief, l.Can = screen.Escape(l.Debrief), screen.Escape(l.Can)
+	l.Debrief = screen.Escape(l.Debrief)
+	l.Can = screen.Escape(l.Can)
 	l.Solution = screen.Escape(l.Solution)
 	for i, c := range l.Checks {
 		l.Checks[i].Fact = screen.Escape(c.Fact)
@@ -196,8 +218,10 @@ func (l *Lesson) escapeSpec() {
 			c.Hints[j] = screen.Escape(hint)
 		}
 	}
-	for i, w := range l.Wrong {
-		l.Wrong[i].Red = screen.Escape(w.Red)
+	for _, w := range l.Wrong {
+		for i, fact := range w.Red {
+			w.Red[i] = screen.Escape(fact)
+		}
 	}
 }
 
@@ -246,7 +270,8 @@ func (l *Lesson) parse(readme string) (err error) {
 		_, guided, _ := strings.Cut(aside.ReplaceAllString(before+"\n", ""), "\n## Try it\n")
 		l.answerStep = len(consoles.FindAllString(guided, -1)) - strings.Count(before, sameStepMark+"```console\n")
 	}
-	l.opening, text = text[:experiment], text[experiment:]
+	l.opening = text[:experiment]
+	text = text[experiment:]
 	at := 0
 	for _, block := range consoles.FindAllStringSubmatchIndex(text, -1) {
 		commands := parseConsole(text[block[2]:block[3]])
@@ -279,7 +304,8 @@ func parseConsole(block string) (commands []command) {
 		}
 	}
 	for i, c := range commands {
-		commands[i].line, commands[i].fails = failMark.ReplaceAllString(c.line, ""), failMark.MatchString(c.line)
+		commands[i].line = failMark.ReplaceAllString(c.line, "")
+		commands[i].fails = failMark.MatchString(c.line)
 	}
 	return commands
 }
@@ -323,8 +349,13 @@ func (l *Lesson) valid() error {
 		facts[c.Fact] = true
 	}
 	for _, w := range l.Wrong {
-		if !facts[w.Red] {
-			return fmt.Errorf("lesson.yaml of %s: a wrong answer has red: %q, but no check has that fact", l.Name, w.Red)
+		if len(w.Red) == 0 {
+			return fmt.Errorf("lesson.yaml of %s: a wrong answer requires red, with the facts that it makes false", l.Name)
+		}
+		for _, fact := range w.Red {
+			if !facts[fact] {
+				return fmt.Errorf("lesson.yaml of %s: a wrong answer has red: %q, but no check has that fact", l.Name, fact)
+			}
 		}
 	}
 	var missing []string
@@ -336,7 +367,8 @@ func (l *Lesson) valid() error {
 			missing = append(missing, need)
 		}
 	}
-	if slices.Sort(missing); missing != nil {
+	slices.Sort(missing)
+	if missing != nil {
 		return fmt.Errorf("lesson.yaml of %s requires %s", l.Name, strings.Join(missing, " and "))
 	}
 	return nil

@@ -15,19 +15,19 @@ import (
 )
 
 // Trying a lesson: whoever writes one gives right and wrong ways through the exercise. The first is typed after all that the README has, the others on
-// copies of the cluster as it was when the exercise began, which a student gets by kuberow lesson back. At first some fact must be false, after a right way none, and after a wrong way only the one that lesson.yaml names.
+// copies of the cluster as it was when the exercise began, which a student gets by kuberow lesson back. At first some fact must be false, after a right way none, and after a wrong way only those that lesson.yaml names.
 
 // Entry is one way through a lesson.
 type Entry struct {
 	Number int
-	Red    string // the fact that stays false; "" for a right way
+	Red    []string // the facts that end up false; nil for a right answer
 	typed  []string
 }
 
 // Entries gives all ways: the right ones first.
 func (l *Lesson) Entries() (all []Entry) {
 	for _, solve := range l.Solve {
-		all = append(all, Entry{len(all) + 1, "", lines(solve)})
+		all = append(all, Entry{len(all) + 1, nil, lines(solve)})
 	}
 	for _, w := range l.Wrong {
 		all = append(all, Entry{len(all) + 1, w.Red, lines(w.Type)})
@@ -38,7 +38,8 @@ func (l *Lesson) Entries() (all []Entry) {
 // Follow types all that the lesson asks for, and then an entry. The error says what is not as it must be.
 func (a *Attempt) Follow(ctx context.Context, e Entry, types func(line string) error) error {
 	for !a.exercising() {
-		step, typed := a.step, a.typed
+		step := a.step
+		typed := a.typed
 		if err := types(a.awaited()); err != nil {
 			return err
 		}
@@ -60,20 +61,17 @@ func (a *Attempt) way(ctx context.Context, e Entry, types func(line string) erro
 			return err
 		}
 	}
-	if e.Red != "" && a.solved {
+	if e.Red != nil && a.solved {
 		return errors.New("the lesson accepted a wrong answer")
 	}
-	var red, want []string
-	if e.Red != "" {
-		want = []string{e.Red}
-	}
+	var red []string
 	for i, f := range a.facts {
 		if !f.true {
 			red = append(red, a.Checks[i].Fact)
 		}
 	}
-	if !slices.Equal(red, want) {
-		return fmt.Errorf("failing checks: got %q, want %q", red, want)
+	if !slices.Equal(slices.Sorted(slices.Values(red)), slices.Sorted(slices.Values(e.Red))) {
+		return fmt.Errorf("failing checks: got %q, want %q", red, e.Red)
 	}
 	return a.Desk.Check(ctx)
 }
@@ -109,7 +107,8 @@ func (a *Attempt) types(ctx context.Context, show io.Writer) func(line string) e
 
 // Test tries all entries of some lessons, as many lessons at a time as there are cores, and prints a line for each entry.
 func Test(ctx context.Context, all []*Lesson, verbose bool, out io.Writer) error {
-	turns, results := make(chan struct{}, runtime.GOMAXPROCS(0)), make([]chan string, len(all))
+	turns := make(chan struct{}, runtime.GOMAXPROCS(0))
+	results := make([]chan string, len(all))
 	var failed atomic.Int64
 	for i := range all {
 		results[i] = make(chan string, 1)
@@ -151,8 +150,8 @@ func (l *Lesson) try(ctx context.Context, verbose bool, out io.Writer) (failed i
 			err = a.Again(ctx, e, &shown)
 		}
 		way := "right"
-		if e.Red != "" {
-			way = "wrong: " + e.Red
+		if e.Red != nil {
+			way = "wrong: " + strings.Join(e.Red, "; ")
 		}
 		if err == nil {
 			fmt.Fprintf(out, "ok      %s %d  %s\n", l.Name, e.Number, way)
