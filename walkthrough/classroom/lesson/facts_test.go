@@ -33,7 +33,7 @@ func TestFactsOfTheReplicaSetLesson(t *testing.T) {
 	a := atExercise(t, "2")
 	typeLine(t, a, "kubectl create deployment other --image=nginx")
 	typeLine(t, a, "kubectl label pod -l app=other app-")
-	expectFact(t, a, "a running pod belongs to no ReplicaSet", true)
+	expectFact(t, a, "a running pod has no owner, and so belongs to no ReplicaSet", true)
 	expectCorrected(t, a, "that pod came from web")
 
 	typeLine(t, a, "kubectl delete deployment web")

@@ -89,6 +89,13 @@ var corrections = map[string]string{
 	"c1ff2d1a7ce8aa50ac75451226838482": "21b8438a8f82222e3816a96c2f0ffe12", // 12 deletes with DELETE
 	"2432a4daba3a6cc3be3bf00b05381d42": "58f84c49b0a0ec4e15512690f3409480", // 2 notices a deletion, and another's pod
 	"40d7c30ed48ddbe6229549986c7519b5": "d5d797029430190b49ca5eea2462b00f", // 31 rejects listing Secrets
+	"6674537adf93cea55f7fcd3ec9efc7a7": "8799337ab602b16404427eef90ad4449", // 11 notices that Ben's changes are gone
+	"af2b5ed26df978fbc5d842e45b75c4e4": "7b9fe54c6a07c71e08d9b1925a1b8e4d", // 33 rejects key1 of any provider
+	"d013b10bcfb583f18eabb8cdbed08ad5": "f2f50c0e7d989dee408893c6a8e12f34", // 35 rejects naming web
+	"2c259cd737b509481f7ef582d9505804": "c899276fea10061511f4a56496a06c8b", // 45 tells port 8080 from 80
+	"8f82e235470d2564442f59452bd1f155": "3a7adbc7e9141dc730dca01945e492ee", // 46 checks every path
+	"4159963d3ef32ff8f52d9a7c150ea7f2": "b37560a54adc7fc726bcb8dbd9f5ab12", // 48 rejects any other Deployment
+	"66d237059697905aeb7fd5399bc90c6f": "bdf451fc28b4b219374e5d99872862bd", // 50 evaluates affinity and tolerations
 }
 
 // notRegraded precedes the conditions that a correction has appended to a check's query. The grader does not repeat

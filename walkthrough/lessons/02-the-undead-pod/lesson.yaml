@@ -9,7 +9,7 @@ setup:
   - kubectl create deployment web --image=nginx --replicas=2
 
 checks:
-  - fact: a running pod belongs to no ReplicaSet
+  - fact: a running pod has no owner, and so belongs to no ReplicaSet
     sql: |
       SELECT name FROM pods
       WHERE status = 'Running' AND '/registry/pods/default/' || name NOT IN (SELECT key FROM owner)
@@ -61,6 +61,10 @@ solve:
     kubectl scale deployment web --replicas=2
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - a running pod has no owner, and so belongs to no ReplicaSet
+      - that pod came from web
   - type: kubectl run copy --image=nginx
     red: that pod came from web
   - type: |
@@ -68,6 +72,36 @@ wrong:
       kubectl delete replicaset --all --cascade=orphan
       kubectl create deployment web --image=httpd --replicas=2
     red: the Deployment web was never deleted
+  - type: |
+      kubectl delete deployment web
+      kubectl run copy --image=nginx
+    red:
+      - that pod came from web
+      - web has 2 of 2 replicas ready
+      - the Deployment web was never deleted
+  - type: |
+      kubectl delete deployment web --cascade=orphan
+      kubectl delete replicaset --all --cascade=orphan
+    red:
+      - web has 2 of 2 replicas ready
+      - the Deployment web was never deleted
+  - type: |
+      kubectl delete deployment web
+      kubectl create deployment web --image=nginx --replicas=2
+    red:
+      - a running pod has no owner, and so belongs to no ReplicaSet
+      - that pod came from web
+      - the Deployment web was never deleted
+  - type: kubectl scale deployment web --replicas=1
+    red:
+      - a running pod has no owner, and so belongs to no ReplicaSet
+      - that pod came from web
+      - web has 2 of 2 replicas ready
+  # The pod belongs to a Job.
+  - type: kubectl create job copy --image=nginx
+    red:
+      - a running pod has no owner, and so belongs to no ReplicaSet
+      - that pod came from web
 
 solution: >-
   A trailing minus sign removes a label.

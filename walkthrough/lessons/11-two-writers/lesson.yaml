@@ -26,7 +26,7 @@ checks:
       - Change only those two keys, with `kubectl edit` or `kubectl patch`.
 
   # Every version since Carla's price was last introduced must have both of Ben's changes.
-  - fact: neither adding Carla's price nor a later write undid Ben's changes
+  - fact: drinks has Ben's changes, and has kept them since it last got Carla's price
     sql: |
       SELECT 'held' WHERE NOT EXISTS (
         SELECT * FROM kv WHERE key = '/registry/configmaps/default/drinks'
@@ -34,15 +34,18 @@ checks:
             SELECT max(mod_revision) FROM kv
             WHERE key = '/registry/configmaps/default/drinks' AND version > 0 AND json_extract(value, '$.data.juice') IS NOT '5')
           AND (json_extract(value, '$.data.tea') IS NOT '3' OR json_extract(value, '$.data.water') IS NOT '0'))
+      -- Not regraded:
+      AND EXISTS (SELECT * FROM all_objects WHERE key = '/registry/configmaps/default/drinks'
+        AND json ->> '$.data.tea' = '3' AND json ->> '$.data.water' = '0')
     sees: |
       SELECT 'at revision ' || mod_revision || CASE
         WHEN version = 0 THEN ' drinks was deleted'
         WHEN json_extract(value, '$.data.tea') IS NOT '3' THEN ' tea was ' || coalesce(json_extract(value, '$.data.tea'), 'missing')
         ELSE ' water was ' || coalesce(json_extract(value, '$.data.water'), 'missing') END
       FROM kv WHERE key = '/registry/configmaps/default/drinks'
-        AND mod_revision > (
+        AND (id IN (SELECT id FROM live) OR mod_revision > (
           SELECT max(mod_revision) FROM kv
-          WHERE key = '/registry/configmaps/default/drinks' AND version > 0 AND json_extract(value, '$.data.juice') IS NOT '5')
+          WHERE key = '/registry/configmaps/default/drinks' AND version > 0 AND json_extract(value, '$.data.juice') IS NOT '5'))
         AND (json_extract(value, '$.data.tea') IS NOT '3' OR json_extract(value, '$.data.water') IS NOT '0')
       ORDER BY id LIMIT 1
     hints:
@@ -59,24 +62,33 @@ solve:
     kuberow sql "INSERT INTO proposal (key, value) VALUES ('/registry/configmaps/default/drinks', '{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"drinks\"},\"data\":{\"tea\":\"3\",\"milk\":\"1\",\"water\":\"0\",\"juice\":\"5\",\"coffee\":\"3\"}}')"
 
 wrong:
+  # The start of the exercise.
+  - red: drinks has both of Carla's changes
   - type: kubectl replace -f carla.yaml
-    red: neither adding Carla's price nor a later write undid Ben's changes
+    red: drinks has Ben's changes, and has kept them since it last got Carla's price
   # The file also contains the stale price of tea.
   - type: kubectl patch configmap drinks --patch-file carla.yaml
-    red: neither adding Carla's price nor a later write undid Ben's changes
+    red: drinks has Ben's changes, and has kept them since it last got Carla's price
   # The result is right, but tea briefly had its old price.
   - type: |
       kubectl apply -f carla.yaml
       kubectl patch configmap drinks -p '{"data":{"tea":"3"}}'
-    red: neither adding Carla's price nor a later write undid Ben's changes
+    red: drinks has Ben's changes, and has kept them since it last got Carla's price
   # The result is right, but the object was briefly missing.
   - type: |
       kubectl delete configmap drinks
       kubectl create configmap drinks --from-literal=tea=3 --from-literal=water=0 --from-literal=milk=1 --from-literal=juice=5 --from-literal=coffee=3
-    red: neither adding Carla's price nor a later write undid Ben's changes
+    red: drinks has Ben's changes, and has kept them since it last got Carla's price
   - type: |
       kubectl patch configmap drinks -p '{"data":{"coffee":"3"}}'
     red: drinks has both of Carla's changes
+  # Takes back Carla's price, and Ben's with it.
+  - type: |
+      kubectl patch configmap drinks -p '{"data":{"juice":"5"}}'
+      kubectl patch configmap drinks -p '{"data":{"juice":"4","tea":"2"}}'
+    red:
+      - drinks has both of Carla's changes
+      - drinks has Ben's changes, and has kept them since it last got Carla's price
 
 debrief: >-
   To merge safely, compare three versions: the original, the edited copy and the live object. Then send only the edits.

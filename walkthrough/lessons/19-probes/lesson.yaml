@@ -24,7 +24,7 @@ checks:
         `failureThreshold` seconds. Leave some margin.
 
   # The server listens 60 seconds after its container starts. Timestamps are rounded to seconds.
-  - fact: a pod is ready, and none became ready before it could respond
+  - fact: a pod is ready, and none became ready in its first minute
     sql: |
       SELECT 1 FROM (
         SELECT min(strftime('%s', changed) - strftime('%s', started)) AS delay
@@ -116,6 +116,11 @@ solve:
     kuberow clock +90s
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the rollout has left no old pod, and the Service heron responds
+      - a pod is ready, and none became ready in its first minute
+      - each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
   - type: |
       edit heron.yaml livenessProbe readinessProbe
       kubectl apply -f heron.yaml
@@ -125,7 +130,7 @@ wrong:
       edit heron.yaml 'failureThreshold: 3' 'initialDelaySeconds: 70'
       kubectl apply -f heron.yaml
       kuberow clock +90s
-    red: a pod is ready, and none became ready before it could respond
+    red: a pod is ready, and none became ready in its first minute
   # The file exists before the server listens.
   - type: |
       edit heron.yaml 'livenessProbe:' 'readinessProbe:
@@ -134,7 +139,7 @@ wrong:
                   initialDelaySeconds: 70'
       kubectl apply -f heron.yaml
       kuberow clock +90s
-    red: a pod is ready, and none became ready before it could respond
+    red: a pod is ready, and none became ready in its first minute
   - type: |
       edit heron.yaml '{path: /, port: 80}' '{port: http}
                 readinessProbe:
@@ -162,6 +167,35 @@ wrong:
       kubectl apply -f heron.yaml
       kuberow clock +90s
     red: each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
+  # The application starts sooner, and the probe notices.
+  - type: |
+      edit heron.yaml 'sleep 60' 'sleep 5'
+      edit heron.yaml livenessProbe readinessProbe
+      kubectl apply -f heron.yaml
+      kuberow clock +15s
+    red:
+      - a pod is ready, and none became ready in its first minute
+      - each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
+      - the application still runs sleep 60 just before it starts nginx
+  - type: |
+      edit heron.yaml 'sleep 60' 'sleep 61'
+      edit heron.yaml livenessProbe readinessProbe
+      kubectl apply -f heron.yaml
+      kubectl delete service heron
+      kuberow clock +75s
+    red:
+      - the rollout has left no old pod, and the Service heron responds
+      - each pod has been passing an HTTP liveness probe that detects a hang within 15 seconds, from two minutes on
+      - the application still runs sleep 60 just before it starts nginx
+  - type: |
+      edit heron.yaml 'sleep 60' 'sleep 5'
+      kubectl apply -f heron.yaml
+      kubectl delete service heron
+      kuberow clock +90s
+    red:
+      - the rollout has left no old pod, and the Service heron responds
+      - a pod is ready, and none became ready in its first minute
+      - the application still runs sleep 60 just before it starts nginx
 
 debrief: >
   A restart loop can be the probe's fault. This application was never broken: its liveness probe kept killing it. Allow

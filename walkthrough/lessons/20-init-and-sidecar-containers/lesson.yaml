@@ -10,7 +10,7 @@ setup:
 
 checks:
   # The query rejects a page that was written into the server's own file system.
-  - fact: every pod of heron is ready, and nginx serves the price list from a shared volume
+  - fact: every pod of heron is ready, and nginx serves the price list from a volume that it shares with refresh
     sql: |
       WITH mounts AS (
         SELECT c.value ->> 'name' AS container, m.value ->> 'name' AS volume, m.value ->> 'mountPath' AS path
@@ -82,6 +82,8 @@ solve:
     kubectl apply -f heron.yaml
 
 wrong:
+  # The start of the exercise.
+  - red: every pod of heron is ready, and nginx serves the price list from a volume that it shares with refresh
   - type: |
       edit heron.yaml 'sleep 10 & wait' break
       edit heron.yaml /var/www /usr/share/nginx/html
@@ -95,13 +97,49 @@ wrong:
                 command: [sh, -c, "echo Prices as of 1999 >/usr/share/nginx/html/index.html;
                   exec nginx -g \"daemon off;\""]'
       kubectl apply -f heron.yaml
-    red: every pod of heron is ready, and nginx serves the price list from a shared volume
+    red: every pod of heron is ready, and nginx serves the price list from a volume that it shares with refresh
   - type: |
       edit heron.yaml '      containers:' ''
       edit heron.yaml initContainers containers
       edit heron.yaml /var/www /usr/share/nginx/html
       kubectl apply -f heron.yaml
     red: a container that writes the list starts before nginx
+  # Another container writes the list.
+  - type: |
+      edit heron.yaml '      containers:' ''
+      edit heron.yaml initContainers containers
+      edit heron.yaml 'name: refresh' 'name: writer'
+      edit heron.yaml /var/www /usr/share/nginx/html
+      kubectl apply -f heron.yaml
+    red:
+      - every pod of heron is ready, and nginx serves the price list from a volume that it shares with refresh
+      - refresh keeps running
+      - a container that writes the list starts before nginx
+  # refresh has the volume, but exits without writing to it.
+  - type: |
+      edit heron.yaml '      containers:' ''
+      edit heron.yaml 'name: refresh' 'name: writer'
+      edit heron.yaml 'initContainers:' 'initContainers:
+              - {name: refresh, image: busybox, command: ["true"], volumeMounts: [{name: page, mountPath: /page}]}
+            containers:'
+      edit heron.yaml /var/www /usr/share/nginx/html
+      kubectl apply -f heron.yaml
+    red:
+      - refresh keeps running
+      - a container that writes the list starts before nginx
+  - type: |
+      edit heron.yaml '      containers:' ''
+      edit heron.yaml initContainers containers
+      kubectl apply -f heron.yaml
+    red:
+      - every pod of heron is ready, and nginx serves the price list from a volume that it shares with refresh
+      - a container that writes the list starts before nginx
+  - type: |
+      edit heron.yaml 'sleep 10 & wait' break
+      kubectl apply -f heron.yaml
+    red:
+      - every pod of heron is ready, and nginx serves the price list from a volume that it shares with refresh
+      - refresh keeps running
 
 debrief: >
   The kubelet waits for an init container to finish, but only for a sidecar to start. So an endless loop must not be a

@@ -22,10 +22,14 @@ checks:
       SELECT 1 WHERE NOT EXISTS (
         SELECT * FROM live JOIN kv USING (id) WHERE resource = 'secrets'
           AND (coalesce(value ->> 'data', '') NOT LIKE 'k8s:enc:%' OR value ->> 'data' LIKE 'k8s:enc:aescbc:v1:key1:%'))
+      -- Not regraded:
+      -- Another provider can have a key of that name too.
+      AND NOT EXISTS (SELECT * FROM live JOIN kv USING (id)
+        WHERE resource = 'secrets' AND value ->> 'data' LIKE 'k8s:enc:%:v1:key1:%')
     sees: |
       SELECT namespace || '/' || name || iif(value ->> 'data' LIKE 'k8s:enc:%', ' has key1', ' is not encrypted')
       FROM live JOIN kv USING (id) WHERE resource = 'secrets'
-        AND (coalesce(value ->> 'data', '') NOT LIKE 'k8s:enc:%' OR value ->> 'data' LIKE 'k8s:enc:aescbc:v1:key1:%')
+        AND (coalesce(value ->> 'data', '') NOT LIKE 'k8s:enc:%' OR value ->> 'data' LIKE 'k8s:enc:%:v1:key1:%')
     hints:
       - Which key encrypts, and which one does the API server need to read the existing rows?
       - Add `key2` above `key1`, restart the API server, and then write to the Secrets of every namespace.
@@ -59,7 +63,7 @@ solve:
       sed -i s/NEW/YW5vdGhlciBwcmFjdGljZSBrZXkgb2YgMzIgYnl0ZXM=/ encryption.yaml"
     kuberow ssh control-plane mv /etc/kubernetes/manifests/kube-apiserver.yaml /root
     kuberow ssh control-plane mv /root/kube-apiserver.yaml /etc/kubernetes/manifests
-    kubectl annotate secrets --all --all-namespaces --overwrite key=2
+    kubectl annotate secrets --all --all-namespaces rotated=true
     kuberow ssh control-plane sed -i /key1/d /etc/kubernetes/pki/encryption.yaml
     kuberow ssh control-plane mv /etc/kubernetes/manifests/kube-apiserver.yaml /root
     kuberow ssh control-plane mv /root/kube-apiserver.yaml /etc/kubernetes/manifests
@@ -73,6 +77,10 @@ solve:
     kuberow ssh control-plane sed -i /aescbc/,/key1/d /etc/kubernetes/pki/encryption.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - every Secret is encrypted, and none with the key named key1
+      - the old key is gone from encryption.yaml
   # Forgets the other namespace.
   - type: |
       kuberow ssh control-plane "sed -i 's/.*key1.*/      - {name: key2, secret: MDEyMzQ1Njc4OWFiY2RlZg==}\n&/' /etc/kubernetes/pki/encryption.yaml"
@@ -89,6 +97,25 @@ wrong:
       kubectl annotate secrets --all --all-namespaces --overwrite key=2
       kuberow ssh control-plane sed -i /key1/d /etc/kubernetes/pki/encryption.yaml
     red: the old key is gone from encryption.yaml
+  - type: kubectl delete secrets --all --all-namespaces
+    red:
+      - no Secret was deleted, and kubectl can read them all
+      - the old key is gone from encryption.yaml
+  - type: |
+      kubectl delete secret bank
+      kuberow ssh control-plane sed -i /key1/d /etc/kubernetes/pki/encryption.yaml
+    red:
+      - every Secret is encrypted, and none with the key named key1
+      - no Secret was deleted, and kubectl can read them all
+  # Gives a new key the leaked key's name.
+  - type: |
+      kuberow ssh control-plane 'cd /etc/kubernetes/pki; key=$(head -c 32 /dev/urandom | base64)
+        sed -i "s|.*aescbc.*|  - secretbox: {keys: [{name: key1, secret: $key}]}\n&|" encryption.yaml'
+      kuberow ssh control-plane mv /etc/kubernetes/manifests/kube-apiserver.yaml /root
+      kuberow ssh control-plane mv /root/kube-apiserver.yaml /etc/kubernetes/manifests
+      kubectl label secrets --all --all-namespaces rotated=true
+      kuberow ssh control-plane sed -i /aescbc/,/key1/d /etc/kubernetes/pki/encryption.yaml
+    red: every Secret is encrypted, and none with the key named key1
 
 debrief: >
   A rotation has a fixed order: add the new key, rewrite every Secret, and only then remove the old key. The leaked

@@ -52,7 +52,7 @@ checks:
   - fact: the text of at_risk names no Deployment
     run: >
       kuberow sql -o csv "SELECT count(*) AS general FROM sqlite_schema WHERE name = 'at_risk'
-      AND sql NOT LIKE '%heron%' AND sql NOT LIKE '%otter%' AND sql NOT LIKE '%ibex%'"
+      AND sql NOT LIKE '%heron%' AND sql NOT LIKE '%otter%' AND sql NOT LIKE '%ibex%' AND sql NOT LIKE '%web%'"
     output: '\b1\b'
     sees: >
       SELECT iif(EXISTS (SELECT * FROM sqlite_schema WHERE name = 'at_risk'),
@@ -72,6 +72,12 @@ solve:
     kuberow sql "CREATE VIEW at_risk AS SELECT kind, name FROM (SELECT kind, name, optional FROM container_env WHERE source_exists = 0 UNION ALL SELECT kind, name, optional FROM pod_volumes AS v WHERE type IN ('configMap', 'secret') AND NOT EXISTS (SELECT * FROM all_objects AS o WHERE o.kind LIKE v.type AND o.namespace = v.namespace AND o.name = v.source)) WHERE kind = 'Deployment' AND NOT optional"
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - at_risk lists the Deployment that needs a missing key
+      - at_risk lists the Deployment whose volume is missing
+      - at_risk lists nothing else
+      - the text of at_risk names no Deployment
   - type: |
       kuberow sql "CREATE VIEW at_risk AS SELECT name FROM object_references WHERE kind = 'Deployment' AND NOT target_exists AND NOT optional"
     red: at_risk lists the Deployment that needs a missing key
@@ -85,6 +91,30 @@ wrong:
   - type: |
       kuberow sql "CREATE VIEW at_risk AS SELECT name FROM deployments WHERE name IN ('heron', 'otter')"
     red: the text of at_risk names no Deployment
+  - type: kuberow sql "CREATE VIEW at_risk AS SELECT name FROM deployments WHERE name <> 'otter'"
+    red:
+      - at_risk lists the Deployment whose volume is missing
+      - at_risk lists nothing else
+      - the text of at_risk names no Deployment
+  - type: kuberow sql "CREATE VIEW at_risk AS SELECT name FROM deployments WHERE name <> 'heron'"
+    red:
+      - at_risk lists the Deployment that needs a missing key
+      - at_risk lists nothing else
+      - the text of at_risk names no Deployment
+  - type: kuberow sql "CREATE VIEW at_risk AS SELECT name FROM missing_keys WHERE name = 'ibex' AND 0"
+    red:
+      - at_risk lists the Deployment that needs a missing key
+      - at_risk lists the Deployment whose volume is missing
+      - the text of at_risk names no Deployment
+  - type: kuberow sql "CREATE VIEW at_risk AS SELECT name FROM pods"
+    red:
+      - at_risk lists the Deployment that needs a missing key
+      - at_risk lists the Deployment whose volume is missing
+      - at_risk lists nothing else
+  - type: kuberow sql "CREATE VIEW at_risk AS SELECT name FROM deployments WHERE name <> 'web'"
+    red:
+      - at_risk lists nothing else
+      - the text of at_risk names no Deployment
 
 debrief: >
   A good rule is as careful about what it leaves out: old ReplicaSets, copies in pods and optional references. To see

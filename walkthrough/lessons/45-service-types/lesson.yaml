@@ -11,8 +11,11 @@ setup:
   - kubectl run heron -n shop --image=hashicorp/http-echo --port=80 --expose -- -listen=:80 -text=moved
 
 checks:
-  - fact: the Service in shop has node port 30500
-    sql: SELECT 1 FROM services WHERE namespace = 'shop' AND name = 'heron' AND ports LIKE '%80:30500/TCP%'
+  - fact: the Service in shop publishes its port 80 on node port 30500
+    sql: |
+      SELECT 1 FROM services WHERE namespace = 'shop' AND name = 'heron' AND ports LIKE '%80:30500/TCP%'
+      -- Not regraded:
+      AND ports NOT GLOB '*[0-9]80:30500/TCP*'
     sees: |
       SELECT 'it is ' || coalesce(group_concat(
         'of the type ' || type || ', with the ports ' || ports,
@@ -37,10 +40,23 @@ solve:
     kubectl patch -n shop service heron -p 'spec: {type: LoadBalancer, ports: [{port: 80, nodePort: 30500}]}'
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the Service in shop publishes its port 80 on node port 30500
+      - client reaches it as heron
   - type: |
       kubectl patch -n shop service heron -p 'spec: {type: NodePort, ports: [{port: 80, nodePort: 30500}]}'
       kubectl create service externalname heron --external-name=heron.shop
     red: client reaches it as heron
+  - type: kubectl create service externalname heron --external-name=heron.shop.svc.cluster.local
+    red: the Service in shop publishes its port 80 on node port 30500
+  # Changes the Service's own port too.
+  - type: |
+      kubectl patch -n shop service heron --type=merge -p 'spec: {type: NodePort,
+        ports: [{port: 8080, targetPort: 80, nodePort: 30500}]}'
+    red:
+      - the Service in shop publishes its port 80 on node port 30500
+      - client reaches it as heron
 
 debrief: >
   A node port serves clients outside the cluster. Inside, an alias lets you move a Service first, and update its

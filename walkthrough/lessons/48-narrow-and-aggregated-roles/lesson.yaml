@@ -18,10 +18,19 @@ checks:
       - Keep the verb `patch` on `deployments/scale`, in the group `apps`.
 
   - fact: heron cannot scale other Deployments
+    sql: |
+      -- Not regraded:
+      -- The command tries only one name.
+      SELECT 1 WHERE NOT EXISTS (
+        SELECT * FROM rbac_permissions
+        WHERE subject IN ('system:serviceaccount:tools:heron', 'system:serviceaccounts:tools',
+            'system:serviceaccounts', 'system:authenticated')
+          AND namespace IN ('default', '*') AND verb IN ('patch', '*') AND api_group IN ('apps', '*')
+          AND resource IN ('deployments/scale', '*/scale', '*') AND resource_name IS NOT 'web')
     run: kubectl auth can-i patch deployments/other --subresource=scale --as=system:serviceaccount:tools:heron
     fails: true
     output: ^no
-    sees: SELECT 'it can scale any of them'
+    sees: SELECT 'its permission is not limited to web'
     hints:
       - Which field limits the rule in `reader.yaml` to one object?
 
@@ -49,10 +58,41 @@ solve:
     kubectl patch clusterrolebinding viewers --type=json -p '[{op: remove, path: /subjects/1}]'
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - heron cannot scale other Deployments
+      - heron cannot list pods
   - type: |
       kubectl patch clusterrole scaler --type=json -p '[{op: add, path: /rules/0/resourceNames, value: [web]}]'
       kubectl delete clusterrolebinding viewers
     red: olga can list pods
+  - type: |
+      kubectl patch clusterrolebinding viewers --type=json -p '[{op: remove, path: /subjects/0}]'
+    red:
+      - heron cannot scale other Deployments
+      - heron cannot list pods
+      - olga can list pods
+  - type: |
+      kubectl patch clusterrolebinding viewers --type=json -p '[{op: remove, path: /subjects/0}]'
+      kubectl delete rolebinding scaler
+    red:
+      - heron can scale web
+      - heron cannot list pods
+      - olga can list pods
+  # Names the wrong Deployment.
+  - type: |
+      kubectl patch clusterrole scaler --type=json -p '[{op: add, path: /rules/0/resourceNames, value: [api]}]'
+      kubectl delete clusterrolebinding viewers
+    red:
+      - heron can scale web
+      - heron cannot scale other Deployments
+      - olga can list pods
+  - type: |
+      kubectl patch clusterrole scaler --type=json -p '[{op: add, path: /rules/0/resourceNames, value: [other]}]'
+    red:
+      - heron can scale web
+      - heron cannot scale other Deployments
+      - heron cannot list pods
 
 debrief: >
   An account also gets whatever its groups are granted. Searching the bindings for `heron` would have missed

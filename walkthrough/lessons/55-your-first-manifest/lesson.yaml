@@ -27,7 +27,7 @@ checks:
       - Clients connect to `port`, and the program listens on `targetPort`. Here, that is `--tcp=80:5678`.
 
   # This request has a path of its own, so that it does not count as the student's visit.
-  - fact: the Service heron responds with Hello
+  - fact: the Deployment heron has an available pod, and the Service heron responds with Hello
     sql: SELECT 1 FROM deployments WHERE name = 'heron' AND available > 0
     run: kubectl exec client -- curl -sS -m 3 heron/check
     output: ^Hello
@@ -106,6 +106,12 @@ solve:
     kubectl exec client -- curl -sS heron
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - app.yaml has the Deployment heron, with the page's text
+      - app.yaml has the Service heron, for the image's port or a named port
+      - the Deployment heron has an available pod, and the Service heron responds with Hello
+      - the pod's log shows your visit
   # The page works, but the file could not bring it back.
   - type: |
       kubectl create deployment heron --image=hashicorp/http-echo -- /http-echo -text=Hello
@@ -116,6 +122,47 @@ wrong:
       kubectl apply -f app.yaml
       kubectl exec client -- curl -sS heron
     red: app.yaml has the Deployment heron, with the page's text
+  - type: |
+      write app.yaml 'apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: heron}
+      spec: {selector: {matchLabels: {app: heron}}, template: {metadata: {labels: {app: heron}},
+        spec: {containers: [{name: app, image: hashicorp/http-echo, args: [-text=Hello]}]}}}'
+    red:
+      - app.yaml has the Service heron, for the image's port or a named port
+      - the Deployment heron has an available pod, and the Service heron responds with Hello
+      - the pod's log shows your visit
+  - type: |
+      write app.yaml 'apiVersion: v1
+      kind: Service
+      metadata: {name: heron}
+      spec: {selector: {app: heron}, ports: [{port: 80, targetPort: 5678}]}'
+    red:
+      - app.yaml has the Deployment heron, with the page's text
+      - the Deployment heron has an available pod, and the Service heron responds with Hello
+      - the pod's log shows your visit
+  - type: |
+      kubectl create deployment heron --image=hashicorp/http-echo -- /http-echo -text=Hello
+      kubectl expose deployment heron --port=80 --target-port=5678
+    red:
+      - app.yaml has the Deployment heron, with the page's text
+      - app.yaml has the Service heron, for the image's port or a named port
+      - the pod's log shows your visit
+  - type: |
+      kubectl create deployment heron --image=hashicorp/http-echo -- /http-echo -text=Goodbye
+      kubectl expose deployment heron --port=80 --target-port=5678
+      kubectl exec client -- curl -sS heron
+    red:
+      - app.yaml has the Deployment heron, with the page's text
+      - app.yaml has the Service heron, for the image's port or a named port
+      - the Deployment heron has an available pod, and the Service heron responds with Hello
+  # A pod without a Deployment responds.
+  - type: kubectl run heron --image=hashicorp/http-echo --port=80 --expose -- -listen=:80 -text=Hello
+    red:
+      - app.yaml has the Deployment heron, with the page's text
+      - app.yaml has the Service heron, for the image's port or a named port
+      - the Deployment heron has an available pod, and the Service heron responds with Hello
+      - the pod's log shows your visit
 
 debrief: >
   A manifest starts as a draft from kubectl, and you add what is missing. Your file describes the whole application, so
