@@ -35,6 +35,10 @@ solve:
   - kubectl create serviceaccount heron
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - an object named heron exists
+      - you created it, and no controller reacted or will react
   - type: kubectl create cronjob heron --image=busybox --schedule=@yearly
     red: you created it, and no controller reacted or will react
   - type: kubectl create deployment heron --image=nginx --replicas=0

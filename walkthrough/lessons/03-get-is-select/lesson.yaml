@@ -55,6 +55,8 @@ solve:
   - kuberow sql "DELETE FROM configmaps WHERE name IN (SELECT name FROM live JOIN kv USING (id) WHERE value -> 'data' ->> 'city' = 'Lima')"
 
 wrong:
+  # The start of the exercise.
+  - red: the shops in Lima are deleted
   # Also matches the street.
   - type: kuberow sql "DELETE FROM configmaps WHERE name IN (SELECT name FROM live JOIN kv USING (id) WHERE value LIKE '%Lima%')"
     red: the other shops exist, and their data is unchanged

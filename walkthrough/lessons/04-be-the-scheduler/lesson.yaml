@@ -58,6 +58,11 @@ solve:
     kubectl create -f FAST.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the pod heron is running
+      - its node has a fast disk
+      - you chose the node, not the default scheduler
   - type: |
       kubectl create -f heron.yaml
       kubectl create -f SLOW.yaml
@@ -71,6 +76,20 @@ wrong:
   - type: |
       kubectl run heron --image=nginx --overrides='{"spec":{"nodeSelector":{"disk":"fast"}}}'
     red: you chose the node, not the default scheduler
+  - type: |
+      kubectl cordon FAST
+      kubectl run heron --image=nginx
+    red:
+      - its node has a fast disk
+      - you chose the node, not the default scheduler
+  - type: kubectl run heron --image=nginx:1.29-typo --overrides='{"spec":{"nodeSelector":{"disk":"fast"}}}'
+    red:
+      - the pod heron is running
+      - you chose the node, not the default scheduler
+  - type: kubectl run heron --image=nginx:1.29-typo --overrides='{"spec":{"nodeName":"SLOW"}}'
+    red:
+      - the pod heron is running
+      - its node has a fast disk
 
 debrief: >-
   Scheduling a pod means setting one field. The kubelet started yours as soon as `spec.nodeName` was set, whoever had

@@ -55,6 +55,10 @@ solve:
     kubectl delete replicaset --all --cascade=orphan
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the Deployment heron is deleted
+      - its ReplicaSet is deleted
   - type: kubectl delete deployment heron --cascade=orphan
     red: its ReplicaSet is deleted
   - type: |
@@ -73,6 +77,19 @@ wrong:
       kubectl run heron-2 --image=nginx
       kubectl run heron-3 --image=nginx
     red: the original three pods are running
+  - type: |
+      kubectl delete deployment heron --cascade=orphan
+      kubectl delete pod -l app=heron
+    red:
+      - its ReplicaSet is deleted
+      - the original three pods are running
+  # A paused Deployment creates no ReplicaSet.
+  - type: |
+      kubectl rollout pause deployment heron
+      kubectl delete replicaset -l app=heron
+    red:
+      - the Deployment heron is deleted
+      - the original three pods are running
 
 debrief: >-
   Deletion follows owner references. Your pods lost theirs, so the garbage collector leaves them alone. They are now

@@ -78,6 +78,8 @@ solve:
     kubectl scale deployment heron --replicas=3
 
 wrong:
+  # The start of the exercise.
+  - red: both pods of the Deployment receive traffic, and so would replacements
   # The replacements of these pods would have the old label.
   - type: kubectl label pod -l stage=production stage=prod --overwrite
     red: both pods of the Deployment receive traffic, and so would replacements
@@ -92,6 +94,20 @@ wrong:
       kubectl create service clusterip heron --tcp=80
       kubectl set selector service heron stage=production
     red: the Service has its original ClusterIP
+  - type: |
+      kubectl delete service heron
+      kubectl create service clusterip heron --tcp=80
+    red:
+      - heron-test is running, but receives no traffic
+      - the Service has its original ClusterIP
+  - type: kubectl delete service heron
+    red:
+      - both pods of the Deployment receive traffic, and so would replacements
+      - the Service has its original ClusterIP
+  - type: kubectl delete pod heron-test
+    red:
+      - both pods of the Deployment receive traffic, and so would replacements
+      - heron-test is running, but receives no traffic
 
 debrief: >-
   A Service reaches exactly the pods that match every label in its selector. When one has no endpoints, compare its

@@ -83,6 +83,11 @@ solve:
     kubectl rollout status deployment
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - heron has 1 of 1 replicas ready, and runs nginx:1.29
+      - otter has 1 of 1 replicas ready
+      - raven has 1 of 1 replicas ready, and has its setting
   - type: |
       kubectl set image deployment heron nginx=nginx:1.28
       kubectl set resources deployment otter --requests=cpu=2
@@ -103,6 +108,47 @@ wrong:
       kubectl set env deployment raven QUEUE=orders
       kubectl rollout status deployment
     red: none of the Deployments was deleted
+  - type: |
+      kubectl delete deployment otter
+      kubectl set image deployment heron nginx=nginx:1.29
+      kubectl rollout status deployment heron
+    red:
+      - otter has 1 of 1 replicas ready
+      - raven has 1 of 1 replicas ready, and has its setting
+      - otter requests at least 1 CPU
+      - none of the Deployments was deleted
+  - type: |
+      kubectl delete deployment raven
+      kubectl set resources deployment otter --requests=cpu=500m
+      kubectl rollout status deployment otter
+    red:
+      - heron has 1 of 1 replicas ready, and runs nginx:1.29
+      - raven has 1 of 1 replicas ready, and has its setting
+      - otter requests at least 1 CPU
+      - none of the Deployments was deleted
+  - type: |
+      kubectl delete deployment otter
+      kubectl set env deployment raven QUEUE=orders
+      kubectl rollout status deployment raven
+    red:
+      - heron has 1 of 1 replicas ready, and runs nginx:1.29
+      - otter has 1 of 1 replicas ready
+      - otter requests at least 1 CPU
+      - none of the Deployments was deleted
+  - type: kubectl delete deployment raven
+    red:
+      - heron has 1 of 1 replicas ready, and runs nginx:1.29
+      - otter has 1 of 1 replicas ready
+      - raven has 1 of 1 replicas ready, and has its setting
+      - none of the Deployments was deleted
+  - type: |
+      kubectl scale deployment otter --replicas=0
+      kubectl set resources deployment otter --requests=cpu=500m
+    red:
+      - heron has 1 of 1 replicas ready, and runs nginx:1.29
+      - otter has 1 of 1 replicas ready
+      - raven has 1 of 1 replicas ready, and has its setting
+      - otter requests at least 1 CPU
 
 debrief: >-
   The status tells you where to look: events if the container never started, and the log if it did. The fix goes in the

@@ -84,6 +84,10 @@ solve:
     kubectl rollout resume deployment heron
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - all 4 pods of heron run nginx:1.29, and are ready
+      - the last rollout guaranteed 4 ready pods throughout
   - type: |
       kubectl patch deployment heron -p '{"spec":{"strategy":{"type":"RollingUpdate"}}}'
       kubectl set image deployment heron nginx=nginx:1.29

@@ -99,12 +99,29 @@ solve:
     kuberow sql "INSERT INTO proposal (key, patch) VALUES ('/registry/configmaps/default/answer', '{\"data\":{\"revision\":\"REMOVED\",\"cause\":\"TAINT\\n\",\"who\":\"CULPRIT\"}}')"
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - revision is one at which radio was terminating or deleted
+      - cause is the revision of the command that led to it
+      - who is the user who ran that command
   # Stops at the controller's write.
   - type: kubectl create configmap answer --from-literal=revision=REMOVED --from-literal=cause=EVICTED --from-literal=who=CULPRIT
     red: cause is the revision of the command that led to it
   # Blames the last user who changed the pod.
   - type: kubectl create configmap answer --from-literal=revision=REMOVED --from-literal=cause=TAINT --from-literal=who=erik
     red: who is the user who ran that command
+  - type: kubectl create configmap answer --from-literal=revision=REMOVED
+    red:
+      - cause is the revision of the command that led to it
+      - who is the user who ran that command
+  - type: kubectl create configmap answer --from-literal=revision=TAINT --from-literal=cause=TAINT
+    red:
+      - revision is one at which radio was terminating or deleted
+      - who is the user who ran that command
+  - type: kubectl create configmap answer --from-literal=who=CULPRIT
+    red:
+      - revision is one at which radio was terminating or deleted
+      - cause is the revision of the command that led to it
 
 debrief: >-
   A command can destroy an object that it never names. This one marked a node with a `NoExecute` taint, so a controller

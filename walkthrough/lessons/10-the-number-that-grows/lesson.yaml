@@ -54,6 +54,8 @@ solve:
     kubectl patch configmap heron -p '{"data":{"eggs":"3"}}'
 
 wrong:
+  # The start of the exercise.
+  - red: heron is at version 4
   - type: |
       kubectl label configmap heron tree=oak
       kubectl label configmap heron tree=elm --overwrite

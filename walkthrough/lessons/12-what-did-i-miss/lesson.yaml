@@ -92,11 +92,28 @@ solve:
     FROM kv WHERE key LIKE '/registry/configmaps/attic/%' AND mod_revision > 71"
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the key added has the number of ADDED events
+      - the key modified has the number of MODIFIED events
+      - the key deleted has the number of DELETED events
   # Comparing two lists misses the recreated objects.
   - type: kubectl create configmap missed --from-literal=added=0 --from-literal=modified=UPDATES --from-literal=deleted=DELETIONS
     red: the key added has the number of ADDED events
   - type: kubectl create configmap missed --from-literal=added=CREATIONS --from-literal=modified=UPDATES --from-literal=deleted=2
     red: the key deleted has the number of DELETED events
+  - type: kubectl create configmap missed --from-literal=added=CREATIONS --from-literal=modified=0
+    red:
+      - the key modified has the number of MODIFIED events
+      - the key deleted has the number of DELETED events
+  - type: kubectl create configmap missed --from-literal=modified=UPDATES
+    red:
+      - the key added has the number of ADDED events
+      - the key deleted has the number of DELETED events
+  - type: kubectl create configmap missed --from-literal=deleted=DELETIONS
+    red:
+      - the key added has the number of ADDED events
+      - the key modified has the number of MODIFIED events
 
 debrief: >-
   A watch replays every change, but a new list shows only the end result. To see how much less that is, run

@@ -51,11 +51,27 @@ solve:
   - kubectl scale deployment shop --replicas=5
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - shop has 5 of 5 replicas ready
+      - you manage spec.replicas, and ana does not
   # Also claims the image.
   - type: kubectl apply --server-side --force-conflicts -f five.yaml
     red: only ana manages the image
   - type: kubectl apply --server-side --field-manager=ana -f five.yaml
     red: you manage spec.replicas, and ana does not
+  - type: |
+      kubectl apply --server-side --field-manager=ana -f five.yaml
+      kubectl set image deployment shop web=nginx:1.28
+    red:
+      - you manage spec.replicas, and ana does not
+      - only ana manages the image
+  - type: |
+      kubectl scale deployment shop --replicas=3
+      kubectl set image deployment shop web=nginx:1.28
+    red:
+      - shop has 5 of 5 replicas ready
+      - only ana manages the image
 
 debrief: >-
   Ownership is per field, so send only the fields that you want to own. If Ana applies `shop.yaml` again, she gets a

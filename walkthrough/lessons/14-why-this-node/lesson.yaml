@@ -89,6 +89,8 @@ solve:
     kubectl apply -f heron.yaml
 
 wrong:
+  # The start of the exercise.
+  - red: a scheduling rule keeps one ready pod of heron in each zone
   # The pods may spread out, but nothing guarantees it.
   - type: |
       kubectl set resources deployment heron --requests=cpu=1
@@ -142,6 +144,24 @@ wrong:
       kubectl apply -f heron.yaml
       kubectl create deployment otter --image=httpd
     red: the Deployment otter was never deleted
+  - type: |
+      kubectl delete deployment otter
+      kubectl patch deployment heron -p 'spec: {template: {spec: {topologySpreadConstraints: [{maxSkew: 1,
+        topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule,
+        labelSelector: {matchLabels: {app: heron}}}]}}}'
+    red:
+      - otter has 1 of 1 replicas ready
+      - the Deployment otter was never deleted
+  - type: |
+      kubectl delete deployment otter
+      kubectl create deployment otter --image=httpd
+    red:
+      - a scheduling rule keeps one ready pod of heron in each zone
+      - the Deployment otter was never deleted
+  - type: kubectl scale deployment otter --replicas=0
+    red:
+      - a scheduling rule keeps one ready pod of heron in each zone
+      - otter has 1 of 1 replicas ready
 
 debrief: >-
   Spreading pods takes both a rule and room in every zone. No pod moved: changing the template created new ones. Losing

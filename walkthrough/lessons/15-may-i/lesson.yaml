@@ -116,6 +116,11 @@ solve:
     kubectl rollout status deployment monitor
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - monitor runs as the service account monitor
+      - its pod can list pods
+      - the container is non-root, cannot escalate privileges and is read-only
   # Grants access to every pod that uses the default account.
   - type: |
       kubectl create role read-pods --verb=list --resource=pods
@@ -165,6 +170,30 @@ wrong:
       kubectl apply -f monitor.yaml
       kubectl rollout status deployment monitor
     red: the container is non-root, cannot escalate privileges and is read-only
+  - type: |
+      kubectl create serviceaccount monitor
+      kubectl create role secrets --verb=get --resource=secrets
+      kubectl create rolebinding monitor --role=secrets --serviceaccount=default:monitor
+      kubectl set serviceaccount deployment monitor monitor
+      kubectl rollout status deployment monitor
+    red:
+      - its pod can list pods
+      - the service account is granted nothing but reading pods in default
+      - the container is non-root, cannot escalate privileges and is read-only
+  - type: kubectl create rolebinding all --clusterrole=view --group=system:serviceaccounts
+    red:
+      - monitor runs as the service account monitor
+      - the service account is granted nothing but reading pods in default
+      - the container is non-root, cannot escalate privileges and is read-only
+  - type: |
+      kubectl create rolebinding monitor --clusterrole=view --serviceaccount=default:monitor
+      kubectl patch deployment monitor -p 'spec: {template: {spec: {containers: [{name: monitor, securityContext: {
+        runAsUser: 1000, allowPrivilegeEscalation: false, readOnlyRootFilesystem: true}}]}}}'
+      kubectl rollout status deployment monitor
+    red:
+      - monitor runs as the service account monitor
+      - its pod can list pods
+      - the service account is granted nothing but reading pods in default
 
 debrief: >-
   A workload needs two limits: RBAC for what it may ask of the API, and a security context for what it may do in its

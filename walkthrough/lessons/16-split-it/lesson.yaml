@@ -61,6 +61,10 @@ solve:
     kubectl patch configmap lost -p '{"data":{"index":"INDEX\n","term":"TERM"}}'
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - a log entry for heron was overwritten
+      - lost has the index and term of an overwritten entry (heron's, if it has one)
   # Gives the term of the replacement.
   - type: |
       kuberow raft partition leader

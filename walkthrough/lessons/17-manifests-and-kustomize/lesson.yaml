@@ -66,6 +66,10 @@ solve:
     kubectl apply --server-side -k production
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - production has three ready replicas of nginx:1.27
+      - the overlay produces that Deployment, and web exists in production
   - type: |
       edit production/kustomization.yaml '- base' '- ../base'
       edit production/kustomization.yaml 'name: server' 'name: nginx'
@@ -78,6 +82,20 @@ wrong:
       edit base/deployment.yaml 1.28 1.27
       kubectl apply -k production
     red: the base describes one replica of nginx:1.28
+  - type: |
+      edit base/deployment.yaml 1.28 1.27
+      kubectl create deployment web -n production --image=nginx:1.27 --replicas=3
+    red:
+      - the overlay produces that Deployment, and web exists in production
+      - the base describes one replica of nginx:1.28
+  - type: |
+      edit production/kustomization.yaml '- base' '- ../base'
+      edit base/deployment.yaml 'replicas: 1' 'replicas: 3'
+      edit base/deployment.yaml 1.28 1.27
+      kubectl create deployment web -n production --image=nginx:1.27
+    red:
+      - production has three ready replicas of nginx:1.27
+      - the base describes one replica of nginx:1.28
 
 debrief: >
   Preview an overlay before you apply it, because Kustomize reports only some mistakes. The wrong path caused an error,

@@ -69,6 +69,11 @@ solve:
       "envFrom":[{"configMapRef":{"name":"heron"}},{"secretRef":{"name":"heron"}}]}]}}}}'
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the pod of heron is ready
+      - the pod gets REGION from the ConfigMap, and the Deployment has no copy
+      - the pod gets PASSWORD from the Secret, and the Deployment has no copy
   - type: |
       edit heron.yaml 'key: region' 'key: REGION'
       edit heron.yaml changeme marigold
@@ -79,6 +84,25 @@ wrong:
       edit heron.yaml 'value: changeme' 'valueFrom: {secretKeyRef: {name: heron, key: PASSWORD}}'
       kubectl apply -f heron.yaml
     red: the pod gets REGION from the ConfigMap, and the Deployment has no copy
+  - type: kubectl set env deployment heron REGION=eu-north
+    red:
+      - the pod gets REGION from the ConfigMap, and the Deployment has no copy
+      - the pod gets PASSWORD from the Secret, and the Deployment has no copy
+  # The pod runs, but its probe fails.
+  - type: |
+      edit heron.yaml 'key: region' 'key: REGION'
+      edit heron.yaml 'image: nginx' 'image: nginx
+                readinessProbe: {tcpSocket: {port: 81}}'
+      kubectl apply -f heron.yaml
+    red:
+      - the pod of heron is ready
+      - the pod gets PASSWORD from the Secret, and the Deployment has no copy
+  - type: |
+      kubectl patch deployment heron -p 'spec: {template: {spec: {containers: [{name: app, env: null,
+        envFrom: [{secretRef: {name: heron}}], readinessProbe: {tcpSocket: {port: 81}}}]}}}'
+    red:
+      - the pod of heron is ready
+      - the pod gets REGION from the ConfigMap, and the Deployment has no copy
 
 debrief: >
   A manifest should hold references to settings, not their values. The old password is still in the old ReplicaSet, so

@@ -59,6 +59,11 @@ solve:
     kuberow clock +11m
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the CronJob heron exists
+      - two scheduled backups, five minutes apart, have completed
+      - a slow backup can finish, and no other starts in the meantime
   - type: |
       edit heron.yaml Always Never
       edit heron.yaml Allow Forbid
@@ -82,6 +87,19 @@ wrong:
         jobTemplate: {spec: {activeDeadlineSeconds: 60}}}'
       kuberow clock +11m
     red: a slow backup can finish, and no other starts in the meantime
+  - type: |
+      edit heron.yaml Always Never
+      kubectl apply -f heron.yaml
+    red:
+      - two scheduled backups, five minutes apart, have completed
+      - a slow backup can finish, and no other starts in the meantime
+  - type: |
+      kubectl create cronjob heron --image=busybox --schedule='*/5 * * * *' -- echo done
+      kuberow clock +11m
+      kubectl delete cronjob heron
+    red:
+      - the CronJob heron exists
+      - a slow backup can finish, and no other starts in the meantime
 
 debrief: >
   Check a new CronJob by the Jobs that it creates. The API server caught only one of the three mistakes. The other two

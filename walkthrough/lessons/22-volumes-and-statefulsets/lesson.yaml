@@ -72,6 +72,10 @@ solve:
     kubectl apply -f heron.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - heron-0 has the orders in /data/orders
+      - heron-0 mounts the original volume at /data or /data/orders
   - type: |
       kubectl exec heron-0 -- sh -c 'echo order 1042: two loaves >/data/orders'
     red: heron-0 mounts the original volume at /data or /data/orders
@@ -90,6 +94,21 @@ wrong:
         "containers":[{"name":"app","image":"nginx","volumeMounts":[{"name":"old","mountPath":"/data"}]}],
         "volumes":[{"name":"old","persistentVolumeClaim":{"claimName":"vol1-heron-0"}}]}}'
     red: the StatefulSet manages heron-0
+  - type: |
+      kubectl delete statefulset heron --cascade=orphan
+      kubectl exec heron-0 -- sh -c 'echo order 1042: two loaves >/data/orders'
+    red:
+      - heron-0 mounts the original volume at /data or /data/orders
+      - the StatefulSet manages heron-0
+  - type: |
+      kubectl delete statefulset heron
+      kubectl run heron-0 --image=nginx --overrides='{"spec":{
+        "containers":[{"name":"app","image":"nginx","volumeMounts":[{"name":"old","mountPath":"/data"}]}],
+        "volumes":[{"name":"old","persistentVolumeClaim":{"claimName":"vol1-heron-0"}}]}}'
+      kubectl exec heron-0 -- rm /data/orders
+    red:
+      - heron-0 has the orders in /data/orders
+      - the StatefulSet manages heron-0
 
 debrief: >
   A StatefulSet finds its data by the claim's name. Renaming the template gave the pod a new, empty claim, while the

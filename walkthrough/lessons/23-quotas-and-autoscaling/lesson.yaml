@@ -84,6 +84,10 @@ solve:
     kuberow clock +2m
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - heron has four ready replicas that each request at least 25m
+      - the HPA has measured the load, wants at least four replicas, and can scale down to one
   - type: |
       edit heron.yaml 'resources: {}' 'resources: {requests: {cpu: 40m}, limits: {memory: 128Mi}}'
       edit heron.yaml 'minReplicas: 1' 'minReplicas: 4'
@@ -95,6 +99,20 @@ wrong:
       kuberow clock +2m
       kubectl apply -f cluster.yaml
     red: the quota has its original limits, and the pods fit in it
+  - type: |
+      kubectl delete -n shop quota/team hpa/heron
+      kubectl set resources -n shop deployment/heron --requests=cpu=50m
+      kubectl scale -n shop deployment/heron --replicas=4
+    red:
+      - the HPA has measured the load, wants at least four replicas, and can scale down to one
+      - the quota has its original limits, and the pods fit in it
+  - type: |
+      kubectl delete quota team -n shop
+      kubectl set resources -n shop deployment/heron --requests=cpu=20m
+      kuberow clock +2m
+    red:
+      - heron has four ready replicas that each request at least 25m
+      - the quota has its original limits, and the pods fit in it
 
 debrief: >
   A quota rejects any pod that doesn't declare what the quota counts: here, a CPU request and a memory limit. The

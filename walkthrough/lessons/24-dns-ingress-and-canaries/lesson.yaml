@@ -77,6 +77,10 @@ solve:
     kubectl scale deployment heron-stable --replicas=8
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the Ingress sends every path of heron.example to the Service, which responds
+      - one request in five reaches the canary and the rest heron-stable, even after pods are replaced
   - type: |
       edit heron.yaml Exact Prefix
       edit heron.yaml 8080 80

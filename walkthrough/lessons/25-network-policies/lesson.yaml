@@ -96,6 +96,11 @@ solve:
     kubectl apply -f heron.yaml -f dns.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - heron can connect to db by name
+      - an ingress policy stops intern from connecting to heron
+      - an ingress policy stops guest from connecting to heron
   - type: |
       edit heron.yaml '- podSelector: {matchLabels: {app: scraper}}' '  podSelector: {matchLabels: {app: scraper}}'
       edit heron.yaml '[Ingress, Egress]' '[Ingress]'
@@ -107,6 +112,64 @@ wrong:
           - ports: [{protocol: UDP, port: 53}]'
       kubectl apply -f heron.yaml
     red: an ingress policy stops intern from connecting to heron
+  # This answer and the next five each get only one check right.
+  - type: |
+      kubectl patch networkpolicy heron -p 'spec: {egress: [{to: [{podSelector: {matchLabels: {app: web}}}]}],
+        ingress: [{from: [{podSelector: {}}, {namespaceSelector: {}, podSelector: {matchLabels: {app: intern}}}]}]}'
+    red:
+      - heron can connect to db by name
+      - an egress policy stops heron from connecting to web
+      - scraper can connect to heron
+      - an ingress policy stops intern from connecting to heron
+      - an ingress policy stops guest from connecting to heron
+  - type: |
+      kubectl label pod db extra=label
+      kubectl patch networkpolicy heron -p 'spec: {egress: [{}],
+        ingress: [{from: [{podSelector: {}}, {namespaceSelector: {}, podSelector: {matchLabels: {app: intern}}}]}]}'
+    red:
+      - the pods have their original labels
+      - an egress policy stops heron from connecting to web
+      - scraper can connect to heron
+      - an ingress policy stops intern from connecting to heron
+      - an ingress policy stops guest from connecting to heron
+  - type: |
+      kubectl label pod db extra=label
+      kubectl patch networkpolicy heron -p 'spec: {egress: [],
+        ingress: [{from: [{podSelector: {}}, {namespaceSelector: {}, podSelector: {matchLabels: {app: intern}}}]}]}'
+    red:
+      - the pods have their original labels
+      - heron can connect to db by name
+      - scraper can connect to heron
+      - an ingress policy stops intern from connecting to heron
+      - an ingress policy stops guest from connecting to heron
+  - type: |
+      kubectl label pod db app=other --overwrite
+      kubectl delete networkpolicy heron
+    red:
+      - the pods have their original labels
+      - heron can connect to db by name
+      - an egress policy stops heron from connecting to web
+      - an ingress policy stops intern from connecting to heron
+      - an ingress policy stops guest from connecting to heron
+  - type: |
+      kubectl label pod db app=other --overwrite
+      kubectl patch networkpolicy heron -p 'spec: {egress: [{}], ingress: [{from: [{podSelector: {}}]}]}'
+    red:
+      - the pods have their original labels
+      - heron can connect to db by name
+      - an egress policy stops heron from connecting to web
+      - scraper can connect to heron
+      - an ingress policy stops guest from connecting to heron
+  - type: |
+      kubectl label pod db app=other --overwrite
+      kubectl patch networkpolicy heron -p 'spec: {egress: [{}],
+        ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app: intern}}}]}]}'
+    red:
+      - the pods have their original labels
+      - heron can connect to db by name
+      - an egress policy stops heron from connecting to web
+      - scraper can connect to heron
+      - an ingress policy stops intern from connecting to heron
 
 debrief: >
   An egress policy blocks DNS too, unless you allow it. And each dash under `from` starts an alternative, so one extra

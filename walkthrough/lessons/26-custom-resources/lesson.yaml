@@ -65,6 +65,10 @@ solve:
     kubectl delete -f heron.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the controller makes the Greeting hello own its ConfigMap
+      - deleting the Greeting heron made the garbage collector clean up
   - type: |
       edit controller.yaml '  data:' '    ownerReferences:
                           - {apiVersion: example.com/v1, kind: Greeting, name: $name, uid: $uid}

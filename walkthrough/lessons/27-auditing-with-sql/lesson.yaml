@@ -95,6 +95,10 @@ solve:
     kubectl create clusterrolebinding lister --clusterrole=lister --serviceaccount=default:reports
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the unused ConfigMaps are gone
+      - reports cannot read Secrets
   # No pod uses taxes, but the CronJob's next one will.
   - type: |
       kubectl delete configmap banners heron taxes
@@ -109,6 +113,28 @@ wrong:
       kubectl delete configmap banners heron
       kubectl delete rolebinding/viewer clusterrolebinding/inventory-heron
     red: reports can still list pods and nodes
+  - type: |
+      kubectl delete configmap banners heron taxes
+      kubectl delete rolebinding viewer
+    red:
+      - the ConfigMaps that workloads use still exist
+      - reports cannot read Secrets
+      - reports can still list pods and nodes
+  - type: kubectl delete clusterrolebinding inventory-heron
+    red:
+      - the unused ConfigMaps are gone
+      - reports cannot read Secrets
+      - reports can still list pods and nodes
+  - type: kubectl delete configmap/taxes rolebinding/viewer clusterrolebinding/inventory-heron
+    red:
+      - the unused ConfigMaps are gone
+      - the ConfigMaps that workloads use still exist
+      - reports can still list pods and nodes
+  - type: kubectl delete configmap banners colors
+    red:
+      - the unused ConfigMaps are gone
+      - the ConfigMaps that workloads use still exist
+      - reports cannot read Secrets
 
 debrief: >
   To audit an object, search for what points to it. A ConfigMap doesn't record who uses it, and a service account

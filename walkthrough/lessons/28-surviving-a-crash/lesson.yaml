@@ -68,6 +68,10 @@ solve:
     kubectl wait configmap/shop --for=create
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the controller completed shop, which has its original Secret
+      - the controller created both objects of heron, despite a crash
   # Checking the first write is the same bug in another order.
   - type: |
       edit controller.yaml 'if ! exists secrets; then' 'if ! exists configmaps; then

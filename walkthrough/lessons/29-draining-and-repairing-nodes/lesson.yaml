@@ -78,6 +78,11 @@ solve:
     kubectl drain node-2 --ignore-daemonsets
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the kubelet of node-3 runs, and the node is Ready
+      - node-2 is drained and cordoned
+      - heron has two ready pods on node-3
   - type: |
       kubectl drain node-2 --ignore-daemonsets --disable-eviction
       kuberow ssh node-3 sed -i s/ca.cert/ca.crt/ /var/lib/kubelet/config.yaml
@@ -91,6 +96,30 @@ wrong:
       kubectl delete deployment web
       kubectl scale deployment heron --replicas=4
     red: node-2 is drained and cordoned
+  - type: |
+      kubectl scale deployment heron --replicas=0
+      kuberow ssh node-3 'sed -i s/ca.cert/ca.crt/ /var/lib/kubelet/config.yaml; systemctl restart kubelet'
+    red:
+      - heron has had a ready pod at all times
+      - node-2 is drained and cordoned
+      - heron has two ready pods on node-3
+  - type: kubectl drain node-2 --ignore-daemonsets --disable-eviction
+    red:
+      - heron has had a ready pod at all times
+      - the kubelet of node-3 runs, and the node is Ready
+      - heron has two ready pods on node-3
+  # The pods keep running without their kubelet.
+  - type: |
+      kuberow ssh node-3 'sed -i s/ca.cert/ca.crt/ /var/lib/kubelet/config.yaml; systemctl restart kubelet'
+      kubectl scale deployment heron --replicas=0
+      kubectl label node node-2 disk-
+      kubectl scale deployment heron --replicas=2
+      kubectl rollout status deployment heron
+      kuberow ssh node-3 systemctl stop kubelet
+    red:
+      - heron has had a ready pod at all times
+      - the kubelet of node-3 runs, and the node is Ready
+      - node-2 is drained and cordoned
 
 debrief: >
   A drain needs room elsewhere. With a budget, it waits for that room instead of causing an outage. And when a node is

@@ -46,6 +46,10 @@ solve:
     kuberow ssh control-plane kubeadm init phase control-plane controller-manager
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the Deployment heron has a ready pod
+      - agent runs as a static pod on node-2
   # The new mirror pod comes from the same file.
   - type: |
       kuberow ssh node-2 cp /root/agent.yaml /etc/kubernetes/manifests

@@ -82,6 +82,11 @@ solve:
     kubectl certificate approve ben-desktop
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the request for only the group auditors has a certificate
+      - the other request is denied, and was never approved
+      - a binding names the group auditors, which can list the pods in default
   # Deleting an approved request does not take its certificate back.
   - type: |
       kubectl certificate approve ben-desktop ben-laptop
@@ -100,6 +105,46 @@ wrong:
       kubectl certificate approve ben-desktop
       kubectl certificate deny ben-laptop
     red: auditors cannot list the pods in kube-system
+  - type: |
+      kubectl create role secrets --verb=get --resource=secrets
+      kubectl create rolebinding secrets --role=secrets --group=auditors
+      kubectl create rolebinding system -n kube-system --clusterrole=view --group=auditors
+      kubectl certificate approve ben-desktop
+    red:
+      - the other request is denied, and was never approved
+      - a binding names the group auditors, which can list the pods in default
+      - auditors cannot read the Secrets in default
+      - auditors cannot list the pods in kube-system
+  - type: |
+      kubectl create role secrets --verb=list --resource=secrets
+      kubectl create rolebinding secrets --role=secrets --group=auditors
+      kubectl create rolebinding system -n kube-system --clusterrole=view --group=auditors
+      kubectl certificate deny ben-laptop
+    red:
+      - the request for only the group auditors has a certificate
+      - a binding names the group auditors, which can list the pods in default
+      - auditors cannot read the Secrets in default
+      - auditors cannot list the pods in kube-system
+  - type: kubectl create clusterrolebinding auditors --clusterrole=edit --group=auditors
+    red:
+      - the request for only the group auditors has a certificate
+      - the other request is denied, and was never approved
+      - auditors cannot read the Secrets in default
+      - auditors cannot list the pods in kube-system
+  - type: kubectl create rolebinding system -n kube-system --clusterrole=edit --group=auditors
+    red:
+      - the request for only the group auditors has a certificate
+      - the other request is denied, and was never approved
+      - a binding names the group auditors, which can list the pods in default
+      - auditors cannot list the pods in kube-system
+  - type: |
+      kubectl create role secrets --verb=watch --resource=secrets
+      kubectl create rolebinding secrets --role=secrets --group=auditors
+    red:
+      - the request for only the group auditors has a certificate
+      - the other request is denied, and was never approved
+      - a binding names the group auditors, which can list the pods in default
+      - auditors cannot read the Secrets in default
 
 debrief: >
   Approving a request grants every group that it names. The one that you denied also asked for `operators`, which is

@@ -67,6 +67,10 @@ solve:
     kuberow ssh control-plane mv /root/etcd.yaml /etc/kubernetes/manifests
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - /opt/before.db on the control plane node is a new snapshot, saved before you restored heron
+      - the original heron is back, with its last value
   - type: |
       kuberow ssh control-plane etcdutl snapshot restore /opt/tuesday.db --data-dir=/var/lib/tuesday
       kuberow ssh control-plane sed -i '/path:/s,/var/lib/.*,/var/lib/tuesday,' /etc/kubernetes/manifests/etcd.yaml

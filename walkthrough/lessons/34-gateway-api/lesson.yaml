@@ -81,6 +81,10 @@ solve:
     kubectl apply -f gateway.yaml -f grant.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - requests for heron.example reach the Service heron
+      - requests with the beta header reach heron-beta in labs
   - type: |
       kubectl label namespace shop edge=allowed
       kubectl apply -f grant.yaml
@@ -101,6 +105,18 @@ wrong:
       edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
       kubectl apply -f gateway.yaml -f grant.yaml
     red: the Gateway does not allow routes from labs
+  - type: kubectl label namespace shop labs edge=allowed
+    red:
+      - requests with the beta header reach heron-beta in labs
+      - the Gateway does not allow routes from labs
+  - type: |
+      kubectl delete service heron -n shop
+      kubectl label namespace shop labs edge=allowed
+      edit grant.yaml 'name: beta, namespace: shop' 'name: beta, namespace: labs'
+      kubectl apply -f grant.yaml
+    red:
+      - requests for heron.example reach the Service heron
+      - the Gateway does not allow routes from labs
 
 debrief: >
   A reference across namespaces needs consent from the side that it points to. The Gateway had to allow `shop`, and

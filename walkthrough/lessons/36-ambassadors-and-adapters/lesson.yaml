@@ -61,6 +61,10 @@ solve:
     kubectl apply -f heron.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - localhost:7000 reaches the Service stock
+      - the adapter serves the status of app
   - type: |
       edit heron.yaml '9000 -e nc rates 80' '7000 -e nc stock 8080'
       edit heron.yaml /in/now /var/app/state
@@ -72,6 +76,20 @@ wrong:
       edit heron.yaml /var/app/state /var/app/now
       kubectl apply -f heron.yaml
     red: the container app is unchanged
+  - type: |
+      edit heron.yaml '9000 -e nc rates 80' '7000 -e nc stock 8080'
+      edit heron.yaml /var/app/state /var/app/now
+      kubectl apply -f heron.yaml
+    red:
+      - the adapter serves the status of app
+      - the container app is unchanged
+  - type: |
+      edit heron.yaml 'name: status, mountPath' 'name: work, mountPath'
+      edit heron.yaml /var/app/state /var/app/now
+      kubectl apply -f heron.yaml
+    red:
+      - localhost:7000 reaches the Service stock
+      - the container app is unchanged
 
 debrief: >
   Containers in a pod always share `localhost`, but share files only through a volume. You fitted the helpers to the

@@ -52,6 +52,10 @@ solve:
     kubectl apply -f filters.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - plain HTTP gets a permanent redirect to HTTPS
+      - /heron/faq.html serves the application's /faq.html
   - type: |
       edit filters.yaml 'scheme: https' 'scheme: https, statusCode: 301'
       edit filters.yaml FullPath PrefixMatch
@@ -63,6 +67,20 @@ wrong:
       edit filters.yaml FullPath PrefixMatch
       kubectl apply -f filters.yaml
     red: HTTPS serves the home page
+  - type: |
+      kubectl delete httproute web
+      edit filters.yaml 'scheme: https' 'scheme: https, statusCode: 301'
+      kubectl apply -f filters.yaml
+    red:
+      - HTTPS serves the home page
+      - /heron/faq.html serves the application's /faq.html
+  - type: |
+      kubectl delete httproute web
+      edit filters.yaml FullPath PrefixMatch
+      kubectl apply -f filters.yaml
+    red:
+      - plain HTTP gets a permanent redirect to HTTPS
+      - HTTPS serves the home page
 
 debrief: >
   A redirect tells the client to ask again elsewhere, so it needs no backend. A rewrite changes the request on its way

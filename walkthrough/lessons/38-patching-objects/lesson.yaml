@@ -66,6 +66,11 @@ solve:
     kubectl set resources -n market deployment heron --limits=memory=128Mi
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the claim is bound to archive
+      - the Deployment sets its container's memory limit to 128Mi
+      - the Service leads to the pod, and would select a replacement
   - type: |
       kubectl patch pv archive -p 'spec: {storageClassName: cold}'
       kubectl set resources -n market deployment heron --limits=memory=128Mi
@@ -76,6 +81,23 @@ wrong:
       kubectl set resources -n market deployment heron --limits=memory=128Mi
       kubectl patch -n market service heron -p 'spec: {selector: {app: heron}}'
     red: the Service leads to the pod, and would select a replacement
+  - type: |
+      kubectl patch pv archive -p 'spec: {storageClassName: cold}'
+    red:
+      - the Deployment sets its container's memory limit to 128Mi
+      - the Service leads to the pod, and would select a replacement
+  - type: kubectl set resources -n market deployment heron --limits=memory=128Mi
+    red:
+      - the claim is bound to archive
+      - the Service leads to the pod, and would select a replacement
+  # The pod starts without its claim.
+  - type: |
+      kubectl patch -n market deployment heron -p 'spec: {template: {spec: {volumes: null,
+        containers: [{name: app, volumeMounts: null}]}}}'
+      kubectl patch -n market service heron -p 'spec: {selector: {tier: null}}'
+    red:
+      - the claim is bound to archive
+      - the Deployment sets its container's memory limit to 128Mi
 
 debrief: >
   A patch keeps whatever it doesn't mention, even in a selector. To remove a key such as `tier`, set it to `null`.

@@ -55,11 +55,22 @@ solve:
     kubectl set resources deployment web --requests=cpu=200m --limits=memory=134217728
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - two pods of web are Guaranteed, with 128Mi, and new pods get that limit
+      - the original pod heron has 256Mi
   - type: |
       edit heron.yaml 64Mi 256Mi
       kubectl patch pod heron --subresource=resize --patch-file heron.yaml
       kubectl set resources deployment web --limits=memory=128Mi
     red: two pods of web are Guaranteed, with 128Mi, and new pods get that limit
+  # Replaces the pod.
+  - type: |
+      kubectl delete pod heron --now
+      edit heron.yaml 64Mi 256Mi
+      kubectl apply -f heron.yaml
+      kubectl set resources deployment web --requests=cpu=200m,memory=128Mi --limits=cpu=200m,memory=128Mi
+    red: the original pod heron has 256Mi
 
 debrief: >
   A LimitRange fills in whatever a template leaves out, including the CPU values that decide a pod's class. To learn

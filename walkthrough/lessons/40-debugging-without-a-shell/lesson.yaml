@@ -50,6 +50,10 @@ solve:
     kubectl apply -f heron.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - an ephemeral container can see the process of heron
+      - the Service heron responds, and the pod heron was never deleted
   - type: kubectl debug heron --image=busybox --target=server -- ps
     red: the Service heron responds, and the pod heron was never deleted
   # A new pod reads the new port, which hides the problem instead of finding it.
@@ -58,6 +62,11 @@ wrong:
       kubectl apply -f heron.yaml
       kubectl debug heron --image=busybox --target=server -- ps
     red: the Service heron responds, and the pod heron was never deleted
+  # Without a target, the container sees only its own processes.
+  - type: |
+      kubectl debug heron --image=busybox -- ps
+      kubectl patch service heron -p 'spec: {ports: [{port: 80, targetPort: 7070}]}'
+    red: an ephemeral container can see the process of heron
 
 debrief: >
   Objects say what a container would get if it started now. Only the process shows what it did get: the ConfigMap says

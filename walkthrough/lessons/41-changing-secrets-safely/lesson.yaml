@@ -74,6 +74,10 @@ solve:
     kubectl scale deployment heron --replicas=1
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the container has the new token, from a Secret volume that a real kubelet would not have cached
+      - no Secret has the leaked token
   - type: |
       kubectl delete secret heron
       kubectl create secret generic heron --from-literal=token=maple
@@ -85,6 +89,11 @@ wrong:
       kubectl rollout restart deployment heron
       kubectl rollout status deployment heron
     red: the container has the new token, from a Secret volume that a real kubelet would not have cached
+  - type: |
+      kubectl create secret generic rotated --from-literal=token=maple
+      edit heron.yaml 'secretName: heron' 'secretName: rotated'
+      kubectl apply -f heron.yaml
+    red: no Secret has the leaked token
 
 debrief: >
   A rotation is finished only when the containers have the new value, and no Secret has the old one.

@@ -64,6 +64,11 @@ solve:
     kuberow clock +30s
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the readiness probe runs redis-cli ping, and a pod has passed it
+      - the liveness probe is a TCP probe of port 6379
+      - the rollout has finished
   - type: |
       edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [redis-cli, ping]}'
       kubectl apply -f heron.yaml
@@ -75,6 +80,28 @@ wrong:
       kubectl apply -f heron.yaml
       kuberow clock +30s
     red: the readiness probe runs redis-cli ping, and a pod has passed it
+  - type: |
+      edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'exec: {command: [redis-cli, ping]}'
+      edit heron.yaml '  selector:' '  minReadySeconds: 300
+        selector:'
+      kubectl apply -f heron.yaml
+      kuberow clock +10s
+    red:
+      - the liveness probe is a TCP probe of port 6379
+      - the rollout has finished
+  - type: |
+      edit heron.yaml 'httpGet: {path: /alive, port: 80}' 'tcpSocket: {port: 6379}'
+      kubectl apply -f heron.yaml
+    red:
+      - the readiness probe runs redis-cli ping, and a pod has passed it
+      - the rollout has finished
+  - type: |
+      edit heron.yaml 'httpGet: {path: /ready, port: 80}' 'tcpSocket: {port: 6379}'
+      kubectl apply -f heron.yaml
+      kuberow clock +10s
+    red:
+      - the readiness probe runs redis-cli ping, and a pod has passed it
+      - the liveness probe is a TCP probe of port 6379
 
 debrief: >
   A rolling update is only as careful as its probes, because readiness is all that it waits for. Choose a probe that

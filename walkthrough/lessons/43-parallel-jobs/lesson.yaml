@@ -54,11 +54,22 @@ solve:
     kuberow clock +2m
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the CronJob's Jobs complete exactly three pods, all at once
+      - three pods of the Job trial have succeeded
   - type: |
       kubectl create job trial --from=cronjob/heron
       kubectl patch cronjob heron -p 'spec: {jobTemplate: {spec: {completions: 3, parallelism: 3}}}'
       kuberow clock +2m
     red: three pods of the Job trial have succeeded
+  # Changes the CronJob back after the test.
+  - type: |
+      kubectl patch cronjob heron -p 'spec: {jobTemplate: {spec: {completions: 3, parallelism: 3}}}'
+      kubectl create job trial --from=cronjob/heron
+      kubectl patch cronjob heron -p 'spec: {jobTemplate: {spec: {parallelism: 2}}}'
+      kuberow clock +70s
+    red: the CronJob's Jobs complete exactly three pods, all at once
 
 debrief: >
   A Job copies its CronJob's template once, so a change affects only future Jobs. Start one by hand to test it, rather

@@ -51,6 +51,10 @@ solve:
     kubectl patch service web -p 'spec: {selector: {version: trial}}'
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - trial-web has COLOR=red and SIZE=large
+      - the Service leads only to trial-web, and would select its future pods
   - type: |
       edit trial/kustomization.yaml 'labels:' 'namePrefix: trial-
       configMapGenerator: [{name: settings, behavior: replace, literals: [COLOR=red]}]
@@ -58,6 +62,14 @@ wrong:
       kubectl apply -k trial
       kubectl set selector service web version=trial
     red: trial-web has COLOR=red and SIZE=large
+  # The Service leads to every version.
+  - type: |
+      edit trial/kustomization.yaml 'labels:' 'namePrefix: trial-
+      configMapGenerator: [{name: settings, behavior: merge, literals: [COLOR=red]}]
+      labels:'
+      kubectl apply -k trial
+      kubectl set selector service web app=web
+    red: the Service leads only to trial-web, and would select its future pods
 
 debrief: >
   A Service's selector is the switch between versions. This time it already named one, so the new pod got no traffic

@@ -75,6 +75,11 @@ solve:
     kubectl apply -f db-policy.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the block is allowed on TCP port 80 only
+      - an egress policy stops app from connecting to port 80 of db
+      - an ingress policy stops guest from connecting to port 80 of db
   - type: |
       edit app-policy.yaml '{port: 80}, ' ''
       edit db-policy.yaml 'from: [{podSelector: {}}]' 'ports: [{port: 6379}]'
@@ -103,6 +108,28 @@ wrong:
       edit db-policy.yaml '{}' '{matchLabels: {run: app}}'
       kubectl apply -f db-policy.yaml
     red: app can connect to db on port 6379, and no rule allows a second ipBlock except for DNS
+  - type: |
+      kubectl patch networkpolicy app -p 'spec: {egress: [{ports: [{port: 53, protocol: UDP}]},
+        {to: [{podSelector: {}}, {ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 80}]}]}'
+    red:
+      - app can connect to db on port 6379, and no rule allows a second ipBlock except for DNS
+      - an egress policy stops app from connecting to port 80 of db
+      - an ingress policy stops guest from connecting to port 80 of db
+  - type: |
+      kubectl patch networkpolicy app -p 'spec: {egress: [{ports: [{port: 53, protocol: UDP}]}]}'
+    red:
+      - the block is allowed on TCP port 80 only
+      - app can connect to db on port 6379, and no rule allows a second ipBlock except for DNS
+      - an ingress policy stops guest from connecting to port 80 of db
+  - type: |
+      kubectl patch networkpolicy app -p 'spec: {egress: [{ports: [{port: 53, protocol: UDP}]},
+        {to: [{podSelector: {}}], ports: [{port: 80}]}]}'
+      edit db-policy.yaml '{}' '{matchLabels: {run: app}}'
+      kubectl apply -f db-policy.yaml
+    red:
+      - the block is allowed on TCP port 80 only
+      - app can connect to db on port 6379, and no rule allows a second ipBlock except for DNS
+      - an egress policy stops app from connecting to port 80 of db
 
 debrief: >
   Within one rule, the peer and the port must both match. Among rules, any one is enough. So each peer with its own

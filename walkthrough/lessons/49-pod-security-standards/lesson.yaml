@@ -68,6 +68,10 @@ solve:
     kubectl patch deployment heron --patch-file hardened.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the namespace enforces restricted, and heron has rolled out with pods admitted under it
+      - its pod has the pull Secret and no token
   - type: |
       edit heron.yaml Unconfined RuntimeDefault
       edit heron.yaml 'add: [NET_ADMIN]' 'drop: [ALL]'
@@ -82,6 +86,14 @@ wrong:
       kubectl apply -f heron.yaml
       kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
     red: the namespace enforces restricted, and heron has rolled out with pods admitted under it
+  # The pod has the pull Secret, but a token too.
+  - type: |
+      edit heron.yaml Unconfined RuntimeDefault
+      edit heron.yaml '{add: [NET_ADMIN]}' '{drop: [ALL]}
+                  runAsUser: 1000'
+      edit heron.yaml 'serviceAccountName: default' 'imagePullSecrets: [{name: registry}]'
+      kubectl apply -f heron.yaml
+    red: its pod has the pull Secret and no token
 
 debrief: >
   A pod passes two checks. Admission reads its spec, and the kubelet later refuses an image that would run as root.

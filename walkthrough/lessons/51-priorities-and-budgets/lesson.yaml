@@ -61,11 +61,26 @@ solve:
     kubectl rollout restart deployment heron
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - a budget keeps one pod of heron available
+      - node-1 is cordoned and empty
   - type: |
       kubectl apply -f budget.yaml
       kubectl cordon node-1
       kubectl rollout restart deployment heron
     red: a budget keeps one pod of heron available
+  - type: |
+      kubectl create pdb heron --selector=app=heron --min-available=1
+      kubectl scale deployment heron --replicas=0
+      kubectl scale deployment heron --replicas=1
+    red:
+      - node-1 is cordoned and empty
+      - heron always had a ready pod
+  - type: kubectl drain node-1 --delete-emptydir-data
+    red:
+      - a budget keeps one pod of heron available
+      - heron always had a ready pod
 
 debrief: >
   A budget only delays evictions. To stay available, an application also needs a second pod, and a node where it fits.

@@ -40,11 +40,21 @@ solve:
     kubectl patch pvc db-scratch -p 'spec: {resources: {requests: {storage: 3Gi}}}'
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - db-scratch has 3Gi
+      - keep is the only default class
   - type: |
       kubectl patch storageclass standard -p 'allowVolumeExpansion: true'
       kubectl patch pvc db-scratch -p 'spec: {resources: {requests: {storage: 3Gi}}}'
       kubectl annotate storageclass keep storageclass.kubernetes.io/is-default-class=true
     red: keep is the only default class
+  # The class does not allow the expansion.
+  - type: |
+      kubectl patch pvc db-scratch -p 'spec: {resources: {requests: {storage: 3Gi}}}'
+      kubectl annotate storageclass keep storageclass.kubernetes.io/is-default-class=true
+      kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class-
+    red: db-scratch has 3Gi
 
 debrief: >
   A class's `allowVolumeExpansion` applies to existing claims too. The default class matters only for new ones, so

@@ -48,11 +48,23 @@ solve:
     kubectl apply -f heron.yaml
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the pod old and its claim are gone
+      - heron-0 has the orders on the original volume
   - type: |
       kubectl delete pod/old pvc/old
       edit heron.yaml 5Gi 1Gi
       kubectl apply -f heron.yaml
     red: heron-0 has the orders on the original volume
+  # Takes the volume from a claim that still exists.
+  - type: |
+      kubectl delete pod old
+      kubectl patch pv ORIGINAL -p 'spec: {persistentVolumeReclaimPolicy: Retain,
+        claimRef: {namespace: shop, name: data-heron-0, uid: null}}'
+      edit heron.yaml 5Gi 1Gi
+      kubectl apply -f heron.yaml
+    red: the pod old and its claim are gone
 
 debrief: >
   The order matters: retain the volume, delete the old claim, reserve the volume, and only then create the new claim.

@@ -65,6 +65,11 @@ solve:
     kubectl patch lease cleaner -p 'spec: {holderIdentity: ""}'
 
 wrong:
+  # The start of the exercise.
+  - red:
+      - the disk of heron was removed before your finalizer, and only its other finalizer remains
+      - team owns disks
+      - the Lease has no holder
   - type: |
       kubectl patch configmap disks -p 'data: null
       metadata: {ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
@@ -78,6 +83,23 @@ wrong:
       metadata: {ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
       kubectl patch lease cleaner -p 'spec: {holderIdentity: null}'
     red: the disk of heron was removed before your finalizer, and only its other finalizer remains
+  - type: |
+      kubectl patch configmap disks -p 'data: {heron: null}'
+      kubectl patch configmap heron --type=json -p '[{op: remove, path: /metadata/finalizers/1}]'
+    red:
+      - team owns disks
+      - the Lease has no holder
+  - type: |
+      kubectl patch configmap disks -p 'metadata: {ownerReferences: [
+        {apiVersion: v1, kind: ConfigMap, name: team, uid: TEAMUID}]}'
+    red:
+      - the disk of heron was removed before your finalizer, and only its other finalizer remains
+      - the Lease has no holder
+  - type: |
+      kubectl patch lease cleaner -p 'spec: {holderIdentity: null}'
+    red:
+      - the disk of heron was removed before your finalizer, and only its other finalizer remains
+      - team owns disks
 
 debrief: >
   Leases and finalizers are only agreements among clients. The API server can't tell whether the cleanup was done, so
