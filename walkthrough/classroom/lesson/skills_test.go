@@ -116,18 +116,23 @@ func readScript(t *testing.T, files map[string]string, commands []string) *scrip
 	return s
 }
 
+// addCommand adds a command and its flags.
+func (s skills) addCommand(c cmdline.Command) {
+	s[c.Program+" "+c.Verb] = true
+	for flag := range c.Flags {
+		if slices.Contains(globalFlags, flag) {
+			s[c.Program+" --"+flag] = true
+		} else if !slices.Contains(scriptFlags, flag) {
+			s[c.Program+" "+c.Verb+" --"+flag] = true
+		}
+	}
+}
+
 func (s *script) readCommand(c cmdline.Command) {
 	if c.Verb == "wait" { // a person looks again instead
 		return
 	}
-	s.typed["kubectl "+c.Verb] = true
-	for flag := range c.Flags {
-		if slices.Contains(globalFlags, flag) {
-			s.typed["kubectl --"+flag] = true
-		} else if !slices.Contains(scriptFlags, flag) {
-			s.typed["kubectl "+c.Verb+" --"+flag] = true
-		}
-	}
+	s.typed.addCommand(c)
 	switch c.Verb {
 	case "patch":
 		s.readPatch(c)

@@ -38,11 +38,9 @@ func readCourse(t *testing.T) course {
 	return all
 }
 
-// practicedSkills returns what a student sends in the steps and in the solution. A mention alone does not count.
-// Nor does a field in a prepared file, unless the student edits that file or the text shows the field.
-func (l *Lesson) practicedSkills(t *testing.T) skills {
-	text := l.opening
-	var commands []string
+// readme returns the text that a student reads, and the commands of the steps.
+func (l *Lesson) readme() (text string, commands []string) {
+	text = l.opening
 	for _, s := range l.steps {
 		text += s.text
 		for _, c := range s.commands {
@@ -50,6 +48,13 @@ func (l *Lesson) practicedSkills(t *testing.T) skills {
 			commands = append(commands, c.line)
 		}
 	}
+	return text, commands
+}
+
+// practicedSkills returns what a student sends in the steps and in the solution. A mention alone does not count.
+// Nor does a field in a prepared file, unless the student edits that file or the text shows the field.
+func (l *Lesson) practicedSkills(t *testing.T) skills {
+	text, commands := l.readme()
 	s := readScript(t, l.files, append(commands, lines(l.Solve[0])...))
 	for name, fields := range s.sent {
 		for field := range fields {
