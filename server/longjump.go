@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"kuberow/controllers"
@@ -49,7 +50,12 @@ func (j *longJump) leap(
 	if now.Sub(j.quietSince) < quietPeriod {
 		return 0, nil
 	}
-	length := runner.NextTimer(j.quietSince, now.Add(remaining)).Sub(now) - landing
+	var end int64 // or the expiry of an etcd lease, such as that of Events, which is no controller's timer
+	const expirySQL = `SELECT min(?1, coalesce(min(expires_at), ?1)) FROM lease`
+	if err := store.TableReader().GetContext(ctx, &end, expirySQL, now.Add(remaining).UnixNano()); err != nil {
+		return 0, fmt.Errorf("find the next expiry: %w", err)
+	}
+	length := runner.NextTimer(j.quietSince, time.Unix(0, end)).Sub(now) - landing
 	if length < landing {
 		return 0, nil
 	}

@@ -37,7 +37,7 @@ const writesSQL = `
 	SELECT printf('%d %s %s %s', at / 1000000000, verb, coalesce(value ->> 'kind', ''), coalesce(value ->> 'reason', ''))
 	FROM request JOIN kv ON mod_revision = revision
 	WHERE kv.key NOT GLOB '/registry/leases/*' AND (kv.key NOT GLOB '/registry/minions/*' OR path NOT GLOB '*/status'
-		OR agent NOT LIKE '%kubelet%')
+		OR user NOT GLOB 'system:node:*')
 	ORDER BY 1`
 
 // jump returns the writes, and the number of rows.
