@@ -165,11 +165,17 @@ func (h *host) greet(ctx context.Context, d *play.Desk, actions play.Actions) {
 		reply = actions[play.Intro](ctx, request)
 		guessing = true
 	}
+	// Only Undo all starts an attempt after the guided steps. Their explanations still apply.
+	undone := before.Checks > 0 && reply.Progress.Step > 0 && !edited
 	h.update(func(s *state) {
 		s.Attempt = d.Dir()
 		s.Edition = h.edition.Text
 		s.Guessing = guessing
-		s.Pane = nil
+		if undone {
+			s.show(play.Reply{Text: "Your changes were undone, and the exercise starts again."})
+		} else {
+			s.Pane = nil
+		}
 		s.Checklist = nil
 		s.CheckedAt = 0
 		s.NoSolution = ""
@@ -256,7 +262,7 @@ func (h *host) do(ctx context.Context, r play.Request) play.Reply {
 		if reply.Progress.Checks != nil && (r.Action == play.Check || h.traits.ManualSubmit) {
 			s.CheckedAt = time.Now().Unix()
 		}
-		if h.isHint(r, reply) && s.Checks > 0 && !s.Solved {
+		if h.isNewHint(r, reply, before.Pane) && s.Checks > 0 && !s.Solved {
 			s.Hints++
 			s.report(workspace.Hint)
 		}

@@ -56,3 +56,39 @@ func TestRestartReportsWhatItUndid(t *testing.T) {
 		t.Errorf("the status is %+v", h.state.Status)
 	}
 }
+
+func TestUndoAllKeepsTheExplanations(t *testing.T) {
+	exercising := play.Progress{Step: 3, Steps: 3, Checks: []play.Condition{{Fact: "ready"}}}
+	for _, c := range []struct {
+		name string
+		next play.Progress
+		kept bool
+	}{{"undone", exercising, true}, {"reset", play.Progress{Steps: 3}, false}} {
+		h := &host{dir: t.TempDir(), changed: make(chan struct{})}
+		h.state.Attempt = "earlier"
+		h.state.show(play.Reply{Text: "explanation", Progress: exercising})
+		task := func(context.Context, play.Request) play.Reply { return play.Reply{Text: "task", Progress: c.next} }
+		h.greet(t.Context(), new(play.Desk), play.Actions{play.Task: task})
+		pane := h.state.Pane
+		if strings.Contains(pane[0], "explanation") != c.kept || !strings.Contains(pane[len(pane)-1], "task") {
+			t.Errorf("%s: the page shows %q", c.name, pane)
+		}
+	}
+}
+
+func TestRepeatedHintsDoNotCount(t *testing.T) {
+	var text string
+	hint := func(context.Context, play.Request) play.Reply {
+		return play.Reply{Text: text, Progress: play.Progress{Checks: []play.Condition{{Fact: "ready"}}}}
+	}
+	h := &host{dir: t.TempDir(), changed: make(chan struct{})}
+	h.shell = &shell{ctx: t.Context(), actions: play.Actions{play.Hint: hint}}
+	first := browser.Markdown("Look at the labels.")
+	last := browser.Markdown("Remove one.")
+	for _, text = range []string{first, last, last, first + last, last} {
+		h.do(t.Context(), play.Request{Action: play.Hint})
+	}
+	if h.state.Hints != 2 || len(h.state.Aids) != 2 {
+		t.Errorf("the status has %d hints, and reports %v", h.state.Hints, h.state.Aids)
+	}
+}
