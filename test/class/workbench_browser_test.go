@@ -238,6 +238,15 @@ func showApplication(b *tab) {
 	b.audit("dark")
 	b.eval(`document.querySelector('#application').contentWindow.postMessage('follow the link', '*')`)
 	b.await(`report`, "second page")
+
+	b.click("#address", "Load")
+	b.await(`report`, "origin=null")
+	eventually(b.t, "the application to pass on F6", func() (bool, any) {
+		b.eval(`document.querySelector('#application').focus()`) // the frame's process gets it a moment later
+		b.pressF6(false)
+		return b.eval(`report`) == "next pane", b.eval(`document.activeElement.id`)
+	})
+	b.await(`document.activeElement.id`, "assignment")
 }
 
 func resizePanes(b *tab) {

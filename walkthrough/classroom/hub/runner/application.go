@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -31,6 +32,10 @@ const (
 	applicationTimeout = 15 * time.Second
 	anyHost            = "-" // stands for an Ingress rule without a host
 )
+
+// errNoResponse replaces the transport's errors, which name a loopback port that the student has never seen.
+var errNoResponse = errors.New("the connection closed without an HTTP response; " +
+	"check that the Service's targetPort is the port on which its pods serve HTTP")
 
 // application is an entry of the tab's menu.
 type application struct {
@@ -192,8 +197,11 @@ func fetchPage(ctx context.Context, address string, r workspace.AppRequest) (*wo
 		request.Header.Set("Content-Type", r.ContentType)
 	}
 	response, err := applicationTransport.RoundTrip(request)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, fmt.Errorf("the application did not respond within %s", applicationTimeout)
+	}
 	if err != nil {
-		return nil, err
+		return nil, errNoResponse
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(io.LimitReader(response.Body, workspace.MaxPageBytes+1))
@@ -206,7 +214,7 @@ func fetchPage(ctx context.Context, address string, r workspace.AppRequest) (*wo
 	page := &workspace.AppResponse{Status: response.StatusCode, Body: body}
 	page.ContentType = cmp.Or(response.Header.Get("Content-Type"), http.DetectContentType(body))
 	if strings.HasPrefix(page.ContentType, "text/html") {
-		page.Body = relativeLinks(body, r.Root())
+		page.Body = withPaneKeys(relativeLinks(body, r.Root()))
 	}
 	if to, err := response.Location(); err == nil {
 		sameHost := to.Hostname() == base.Hostname() || strings.HasSuffix(r.Target, ":"+to.Hostname())

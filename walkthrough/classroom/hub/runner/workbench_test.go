@@ -2,6 +2,7 @@ package runner
 
 import (
 	"archive/zip"
+	"errors"
 	"fmt"
 	"io/fs"
 	"net/http"
@@ -84,5 +85,25 @@ func TestPagesWorkUnderAPrefix(t *testing.T) {
 	_, err = fetchPage(t.Context(), site.URL, workspace.AppRequest{URI: "/?to=http://other.test/"})
 	if !strings.Contains(fmt.Sprint(err), "redirects to http://other.test/") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestClosedConnectionSuggestsTheTargetPort(t *testing.T) {
+	site := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	defer site.Close()
+	if _, err := fetchPage(t.Context(), site.URL, workspace.AppRequest{URI: "/"}); !errors.Is(err, errNoResponse) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestOnlyDocumentsPassOnF6(t *testing.T) {
+	for page, want := range map[string]string{
+		"\n<!DOCTYPE html><html>a": "\n<!DOCTYPE html>" + paneKeysScript + "<html>a",
+		`<html lang="en">a`:        `<html lang="en">` + paneKeysScript + "a",
+		"<li>a</li>":               "<li>a</li>",
+	} {
+		if got := string(withPaneKeys([]byte(page))); got != want {
+			t.Errorf("%q: got %q, want %q", page, got, want)
+		}
 	}
 }

@@ -113,8 +113,10 @@ export function setUpLayout() {
     event.preventDefault();
     switchPane(event.shiftKey);
   });
-  const ripple = byID('ripple', HTMLIFrameElement);
-  addEventListener('message', ({ source, data }) => { // from ../ripple.js
-    if (source === ripple.contentWindow && document.activeElement === ripple) switchPane(data === 'previous pane');
+  // From ../ripple.js and the runner's pane_keys.go. A frame can only give up a focus that it has.
+  addEventListener('message', ({ source, data }) => {
+    const frame = document.activeElement;
+    if (!(frame instanceof HTMLIFrameElement) || source !== frame.contentWindow) return;
+    if (data === 'next pane' || data === 'previous pane') switchPane(data === 'previous pane');
   });
 }
