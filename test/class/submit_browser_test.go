@@ -4,6 +4,7 @@ package class
 
 import (
 	"math/rand/v2"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -21,7 +22,6 @@ func TestSubmittedMeansThatTheHubHasTheWork(t *testing.T) {
 	h := newHub(t, "./quiz")
 	h.writeQuiz("quiz", "1")
 	ada := h.start().join("Ada")
-	ada.open(2)
 	n := newNetwork(t, h)
 	b := ada.openThrough(t, n, "Continue")
 	entries := b.eval(`history.length`)
@@ -45,6 +45,14 @@ func TestSubmittedMeansThatTheHubHasTheWork(t *testing.T) {
 		submit()
 		b.see("#submitted", "Submitted")
 	}
+	n.plan(true)
+	submit()
+	b.see("#submitted", "Not sent")
+	eventually(t, "a submission from the terminal to replace the mark", func() (bool, any) {
+		ada.run("kubectl create cm answer-$RANDOM; kuberow lab submit") // the hub's times are whole seconds
+		badge := b.eval(`document.querySelector('#submitted').innerText`)
+		return strings.HasPrefix(badge, "Submitted"), badge
+	})
 	b.await(`history.length`, entries) // the frames have added none
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/http"
 	"os"
@@ -346,6 +347,13 @@ func (h *host) serveAction(w http.ResponseWriter, r *http.Request, s *shell) err
 		http.NotFound(w, r)
 		return nil
 	}
-	h.do(s.ctx, request)
-	return nil
+	reply := h.do(s.ctx, request)
+	if request.Action != play.Submit || !h.traits.ManualSubmit {
+		return nil
+	}
+	if reply.Failed { // the page must mark it as not sent
+		return errors.New("your work could not be submitted; see the instructions pane")
+	}
+	after, _, _ := h.current()
+	return json.NewEncoder(w).Encode(after.Submission)
 }

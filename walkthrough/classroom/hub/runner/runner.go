@@ -4,7 +4,8 @@
 // It serves these requests, which the container's first process passes on from the hub:
 //
 //	GET  /status?after=VERSION   waits for another workspace.Status
-//	POST /action                 performs a play.Request, as if the student had typed its command
+//	POST /action                 performs a play.Request, as if the student had typed its command;
+//	                             the response to Submit is the submission's checksum
 //	GET  /submission             the latest submission
 //	GET  /snapshot               what Submit would submit
 //	GET  /snapshot?later         the same after advancing the clock, or nothing if waiting cannot earn points

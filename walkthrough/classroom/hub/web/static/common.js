@@ -7,7 +7,7 @@ import { clearTab } from './tab-storage.js';
  *   solved: boolean }} Progress
  * @typedef {{ fact: string, passed: boolean, seen: string }} Check
  * @typedef {Progress & { cluster: string, pane: string[] | null, guessing: boolean, actions: string[] | null,
- *   checklist: Check[] | null, checkedAt: number, noSolution: string, draft: string }} Status
+ *   checklist: Check[] | null, checkedAt: number, noSolution: string, draft: string, submission: string }} Status
  * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
  *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string,
  *   done: Record<number, boolean>,

@@ -318,11 +318,11 @@ class Room {
    * @param {View} view
    * @param {View | undefined} before
    */
-  #showAssignments({ assignments, assignment, submitted, done }, before) {
+  #showAssignments({ assignments, assignment, submitted, done, status }, before) {
     const open = assignments.filter(a => a.open || a.id === assignment);
     this.#menu.show(open.map(({ id, title }) => ({ id, title: title + (done[id] ? ' ✓' : '') })), assignment);
     document.title = `${this.#home.visible ? 'Course' : open.find(a => a.id === assignment)?.title} - kuberow`;
-    this.#submission.show(assignment, submitted[assignment] ?? 0);
+    this.#submission.show(assignment, submitted[assignment] ?? 0, status.submission);
     const fresh = before && open.find(a => a.id !== assignment &&
       !before.assignments.some(old => old.id === a.id && old.open));
     if (fresh?.open) {

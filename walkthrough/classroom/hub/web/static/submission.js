@@ -4,20 +4,33 @@ import { describeTime } from './checks.js';
 import { byID, show } from './common.js';
 import { keep, recall } from './tab-storage.js';
 
+/**
+ * Returns the checksums of earlier submissions. One of them may arrive after a failure, and must not hide it.
+ * @param {number} assignment
+ */
+const earlier = assignment => /** @type {unknown[]} */ (recall(`sent ${assignment}`) ?? []);
+
+/** @type {(assignment: number, checksum: unknown) => void} */
+const remember = (assignment, checksum) => keep(`sent ${assignment}`, [...new Set([...earlier(assignment), checksum])]);
+
 export class Submission {
   #assignment = 0;
   #received = 0; // when the hub got the last one
+  #checksum = ''; // of the last one that the container announced; the hub fetches it a moment later
   #sending = 0;
 
   /**
    * @param {number} assignment
    * @param {number} received
+   * @param {string} checksum
    */
-  show(assignment, received) {
+  show(assignment, received, checksum) {
     this.#assignment = assignment;
     this.#received = received;
+    this.#checksum = checksum;
     const key = `unsent ${assignment}`, before = recall(key);
-    if (typeof before === 'number' && received > before) keep(key, undefined);
+    const isNewer = checksum && !earlier(assignment).includes(checksum);
+    if (typeof before === 'number' && received > before && isNewer) keep(key, undefined);
     const isUnsent = recall(key) !== undefined;
     let text = received ? `Submitted ${describeTime(received)}` : '', tint = 'done';
     if (isUnsent) [text, tint] = this.#sending ? ['Sending…', 'working'] : ['Not sent. Submit again', 'stuck'];
@@ -25,18 +38,19 @@ export class Submission {
     byID('submitted').className = `badge ${tint}`;
   }
 
-  /** @param {() => Promise<unknown>} request */
+  /** @param {() => Promise<unknown>} request Resolves to the submission's checksum. */
   async send(request) {
-    const key = `unsent ${this.#assignment}`;
+    const assignment = this.#assignment, key = `unsent ${assignment}`;
+    remember(assignment, this.#checksum);
     keep(key, this.#received);
     this.#sending++;
-    this.show(this.#assignment, this.#received);
+    this.show(assignment, this.#received, this.#checksum);
     try {
-      await request();
+      remember(assignment, await request());
       keep(key, undefined);
     } finally {
       this.#sending--;
-      this.show(this.#assignment, this.#received);
+      this.show(this.#assignment, this.#received, this.#checksum);
     }
   }
 }
