@@ -8,6 +8,7 @@ const resultPane = /** @type {HTMLElement} */ (document.querySelector('#search-r
 const [searchStatus, resultList] = resultPane.children;
 /** @type {SearchIndex | undefined} */
 let searchIndex;
+let isIndexRequested = false;
 let enteredQuery = ''; // the query on which Enter was pressed before the index had loaded
 
 /** search-index.js calls this. @param {SearchIndex} index */
@@ -23,6 +24,8 @@ function openFirstResult() {
 }
 
 function loadIndex() {
+  if (isIndexRequested) return;
+  isIndexRequested = true;
   searchStatus.textContent = 'Loading…';
   const script = document.createElement('script');
   script.src = 'search-index.js';
@@ -35,7 +38,10 @@ function resultItem({ title, heading, link, excerpt }) {
   const anchor = document.createElement('a');
   anchor.href = link;
   anchor.textContent = title === heading ? title : `${title} › ${heading}`;
-  anchor.onclick = closeResults; // a link to this page does not reload it
+  anchor.onclick = () => {
+    history.replaceState({ query: searchBox.value }, ''); // for Back
+    search(''); // a link to this page does not reload it
+  };
   const item = document.createElement('li');
   item.append(anchor, Object.assign(document.createElement('p'), { textContent: excerpt }));
   return item;
@@ -50,14 +56,23 @@ function showResults() {
   scrollTo(0, 0);
 }
 
-function closeResults() {
-  searchBox.value = '';
+/** @param {string} query */
+function search(query) {
+  if (searchBox.value !== query) searchBox.value = query;
+  if (query) loadIndex();
   showResults();
 }
 
-searchBox.addEventListener('input', loadIndex, { once: true });
-searchBox.addEventListener('input', showResults);
+/** Handles the reader's own change, after which Back and Reload must not bring back an older query. */
+function editQuery(query = searchBox.value) {
+  if (history.state?.query) history.replaceState(null, '');
+  search(query);
+}
+
+addEventListener('pageshow', () => history.state?.query && search(history.state.query));
+addEventListener('popstate', () => search(history.state?.query ?? ''));
+searchBox.addEventListener('input', () => editQuery());
 searchBox.addEventListener('keydown', event => {
   if (event.key === 'Enter') openFirstResult();
-  if (event.key === 'Escape') closeResults();
+  if (event.key === 'Escape') editQuery('');
 });
