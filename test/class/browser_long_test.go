@@ -33,16 +33,6 @@ func joinTab(t *testing.T, h *hub, name string) *tab {
 	return b
 }
 
-// followSteps clicks each command of the lesson.
-func (b *tab) followSteps(from, to int) {
-	b.t.Helper()
-	for step := from; step <= to; step++ {
-		b.see("#position", fmt.Sprint("Step ", step))
-		b.eval(`[...document.querySelectorAll('.command')].at(-1).click()`)
-		b.enter()
-	}
-}
-
 func TestClassInChromium(t *testing.T) {
 	h := newHub(t, "2").start()
 	teacher := openTab(t, h.url+"teacher#"+h.key)

@@ -110,6 +110,16 @@ func (b *tab) enter() {
 	b.await(fmt.Sprint(prompts, " > ", before), "true")
 }
 
+// followSteps clicks each command of the lesson.
+func (b *tab) followSteps(from, to int) {
+	b.t.Helper()
+	for step := from; step <= to; step++ {
+		b.see("#position", fmt.Sprint("Step ", step))
+		b.eval(`[...document.querySelectorAll('.command')].at(-1).click()`)
+		b.enter()
+	}
+}
+
 // usePlayground opens a student's personal link, as on another device, and uses each pane.
 func usePlayground(t *testing.T, link string) {
 	b := openTab(t, link)

@@ -180,6 +180,9 @@ export class Pane {
       pane.scrollTop = this.#topOf(this.#start);
       this.#top = pane.scrollTop;
     }
+    // The style sheet keeps the question in view during a guess. A long one would cover the text that leads up to it.
+    const question = pane.querySelector('article:last-child > p:last-child');
+    question?.classList.toggle('question', question.clientHeight < pane.clientHeight * .6);
     // The keyboard must reach the blocks that are wider than the pane.
     for (const block of this.#element.querySelectorAll('pre, .scroll')) {
       if (block.scrollWidth > block.clientWidth) block.setAttribute('tabindex', '0');

@@ -202,6 +202,7 @@ class Room {
       show(byID('warning'), sentence(this.#view?.warning ?? '')); // that of a failed request no longer applies
       this.#editor.setConnected(true);
       this.screen.sendSize();
+      this.terminals.forgetPasted();
       this.terminals.setRunning(true);
       if (document.activeElement === document.body) this.screen.terminal.focus();
     };
@@ -291,6 +292,7 @@ class Room {
       this.#cluster = status.cluster;
       this.#side.showCluster(view.exam ? '' : status.cluster);
       this.#editor.refresh();
+      this.terminals.forgetPasted();
     }
     this.#side.showRipple(kind.endsWith('drill') && !status.solved);
   }

@@ -14,6 +14,8 @@ export class Terminals {
   #retry = 0;
   #onOutput;
   #lastUsed = this.first;
+  /** @type {Map<Screen, string>} The pasted commands after which nothing was typed, not even Enter. */
+  #pasted = new Map();
 
   /** @param {() => void} onOutput Called for each line. */
   constructor(onOutput) {
@@ -39,8 +41,15 @@ export class Terminals {
 
   /** @param {string} command */
   paste(command) {
-    this.#lastUsed.terminal.paste(command);
+    const screen = this.#lastUsed;
+    if (this.#pasted.get(screen) !== command) screen.terminal.paste(command);
+    this.#pasted.set(screen, command);
     this.focus();
+  }
+
+  /** Call this when the shells may have lost their input, so that the same command can be pasted again. */
+  forgetPasted() {
+    this.#pasted.clear();
   }
 
   /**
@@ -61,6 +70,7 @@ export class Terminals {
     const { terminal } = screen;
     terminal.loadAddon(fit);
     terminal.onResize(() => screen.sendSize());
+    terminal.onData(() => this.#pasted.delete(screen));
     terminal.onLineFeed(this.#onOutput);
     terminal.textarea?.addEventListener('focus', () => {
       this.#lastUsed = screen;
@@ -108,6 +118,7 @@ export class Terminals {
     const onLive = () => {
       reason = 'Reconnecting…';
       show(state);
+      this.#pasted.delete(second);
       second.sendSize();
     };
     second.connect('second', view => reason = sentence(view.warning), onLive, () => {
