@@ -70,6 +70,7 @@ func overrideOutOfAHundred(desk *tab) {
 	desk.click("nav", "Scores")
 	desk.see("#columns", "Week 1\nof 21") // before anyone has a score
 	desk.click("#columns", "Week 1")
+	desk.see("#columns", "Lesson 1: ") // as in the exports
 	desk.openGrade(1, 3, "Not started")
 	desk.await(`document.querySelector('#maximum').value`, "20")
 	desk.write("#points", "90")
@@ -143,4 +144,28 @@ func assignEarlyAndReturnToTheSchedule(desk *tab) {
 	desk.finish("Save")
 	desk.see("#assignments-4", "Scheduled")
 	desk.await(`document.querySelector('#assignments-4').innerText.includes('Differs')`, "false")
+}
+
+func TestPostponedLabHasNotClosed(t *testing.T) {
+	h := newHub(t, "--clock-file", "clock", "--schedule", "plan.yaml", "--start", "2090-09-04", "--time-zone", "UTC")
+	h.setClock("2090-09-05T09:00:00Z")
+	h.writeQuiz("quiz", "1")
+	check(t, os.WriteFile(filepath.Join(h.dir, "plan.yaml"), []byte(ownLabAndLessons), 0o600))
+	h.start().join("Ada")
+	laptop := openTab(t, h.columns(h.teacher.must("teacher/links.csv", nil), "link")[0])
+	laptop.click("#this-week li:nth-child(2)", "Start")
+	laptop.await(screenOf("room.screen"), "quiz $")
+
+	desk := openTab(t, h.url+"teacher#"+h.key)
+	desk.see("#students-1", "Lab: ")
+	desk.click("nav", "Assignments")
+	desk.eval(`document.querySelector('#load').click()`)
+	desk.fill("schedule-start", "2090-09-18")
+	desk.see("#changes", "1 student already started it")
+	desk.inspect("teacher-postponing")
+	desk.finish("Load")
+	laptop.see("#connection", "was postponed, and opens")
+	laptop.inspect("student-postponed")
+	h.setClock("2090-09-19T09:00:00Z")
+	laptop.see("#connection", "is open again")
 }

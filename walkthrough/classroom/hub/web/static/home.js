@@ -1,6 +1,6 @@
 // The student's first page: this week, what else is open, and then the other weeks. It covers the workbench.
 import { byID, guarded, make, show } from './common.js';
-import { describeDates, describeGrade, formatTime, headingOf, isRequired } from './record-common.js';
+import { describeDates, describeGrade, formatTime, headingOf, isRequired, numberedTitle } from './record-common.js';
 import { startExam } from './record.js';
 
 /**
@@ -34,12 +34,6 @@ export function nextAssignment(view) {
   return [...items.slice(at + 1), ...items.slice(0, Math.max(at, 0))]
     .find(item => isOutstanding(item) && !item.a.exam)?.a;
 }
-
-/**
- * Lessons and the manual refer to a built-in lesson by its number.
- * @param {Scheduled} a
- */
-const numberedTitle = a => /^\d+$/.test(a.name) ? a.title.replace(/^Lesson:/, `Lesson ${a.name}:`) : a.title;
 
 /** @param {Item[]} all */
 function describeProgress(all) {

@@ -73,6 +73,12 @@ function describePhase(a, g) {
 /** @type {(a: Scheduled, g: Grade | undefined) => boolean} */
 export const isRequired = (a, g) => !a.optional && !g?.excused;
 
+/**
+ * Lessons, exports and the manual refer to a built-in lesson by its number.
+ * @param {Scheduled} a
+ */
+export const numberedTitle = a => /^\d+$/.test(a.name) ? a.title.replace(/^Lesson:/, `Lesson ${a.name}:`) : a.title;
+
 /** @param {Group} group */
 export const headingOf = ({ label, title }) => title ? `${label}: ${title}` : label;
 

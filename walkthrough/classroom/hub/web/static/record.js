@@ -58,7 +58,18 @@ function noticeReopening(before) {
   const old = before.grades?.find(g => g.assignment === view.assignment);
   if (byID('resume').hidden || old?.phase !== 'closed' || gradeOf(view.assignment)?.phase !== 'open') return;
   if (old.minutes > 0) location.reload(); // its time is running again
-  show(byID('connection'), 'This assignment is open again.');
+  show(byID('connection'), describeStop(view.assignment));
+}
+
+/**
+ * Returns the present state of an assignment that stopped being open while the student was working on it.
+ * @param {number} id
+ */
+export function describeStop(id) {
+  const phase = gradeOf(id)?.phase, opensAt = view.assignments.find(a => a.id === id)?.opensAt;
+  if (phase === 'open') return 'This assignment is open again.';
+  const state = phase === 'scheduled' && opensAt ? `was postponed, and opens ${formatTime(opensAt)}` : 'has closed';
+  return `This assignment ${state}. Your work is saved.`;
 }
 
 function update() {

@@ -7,7 +7,7 @@ import { setUpLayout } from './layout.js';
 import { AssignmentMenu } from './menu.js';
 import { Pane } from './pane.js';
 import { copyButton } from './record-account.js';
-import { showRecord } from './record.js';
+import { describeStop, showRecord } from './record.js';
 import { askForHelp, showReplies } from './replies.js';
 import { Side } from './side.js';
 import { Submission } from './submission.js';
@@ -67,6 +67,7 @@ class Room {
   #view;
   #cluster = '';
   #link; // identifies the student
+  #stopped = 0; // the assignment whose container the hub stopped because it was no longer open
   #unreachable = false; // as of the last request of a waiting page
   #attempts = 0;
   #reconnect = 0;
@@ -120,6 +121,7 @@ class Room {
     byID('help').classList.toggle('help', view.waiting);
     showReplies(view.replies);
     showRecord(view);
+    if (this.#stopped) show(byID('connection'), describeStop(this.#stopped));
     this.#showAssignments(view, before);
     this.#home.show(/** @type {RecordView} */ (view));
   }
@@ -217,7 +219,8 @@ class Room {
     this.#editor.setConnected(false);
     if (code === PAUSED) return this.#state(IDLE, 'Resume');
     if (code === CLOSED) {
-      this.#state('This assignment has closed. Your work is saved.', 'Continue');
+      this.#state('This assignment is not open now. Your work is saved.', 'Continue'); // the next view has the reason
+      this.#stopped = this.#view?.assignment ?? 0;
       return this.#followClass();
     }
     if (code === FAILED && this.#view?.retry) {
@@ -251,6 +254,7 @@ class Room {
    */
   #state(text, button = '') {
     this.#waiting = Boolean(button);
+    this.#stopped = 0;
     show(byID('connection'), text);
     byID('overlay').hidden = !text;
     byID('resume').hidden = !button;

@@ -1,5 +1,6 @@
 // What the sections of the teacher's page share: the class as last loaded, tables, dialogs and downloads.
 import { byID, call, guarded, make, perform, sentence, show } from './common.js';
+import { numberedTitle } from './record-common.js';
 
 /**
  * @import { Progress } from './common.js'
@@ -95,8 +96,11 @@ export const button = (text, action, disabled = false) =>
  * Names an assignment in every section. Its name tells it from another with the same title.
  * @param {Scheduled} a
  */
-export const titleOf = a =>
-  course.assignments.some(other => other.id !== a.id && other.title === a.title) ? `${a.title} (${a.name})` : a.title;
+export function titleOf(a) {
+  const title = numberedTitle(a);
+  const isShared = course.assignments.some(other => other.id !== a.id && numberedTitle(other) === title);
+  return isShared ? `${title} (${a.name})` : title;
+}
 
 /** @type {(student: number, assignment: number, submission?: number) => HTMLElement} */
 export const historyLink = (student, assignment, submission = 0) => make('a', {

@@ -3,7 +3,9 @@ import { byID, call, download, make, sentence, show } from './common.js';
 import {
   criteria, describeAids, describeArrival, describeCause, describeGrade, describeRecovery, formatScore, formatTime,
 } from './record-common.js';
-import { attempt, course, historyLink, input, localTime, openForm, refresh, zoneOf } from './teacher-common.js';
+import {
+  attempt, course, historyLink, input, localTime, openForm, refresh, titleOf, zoneOf,
+} from './teacher-common.js';
 
 /**
  * @import { Feedback, Scheduled } from './record-common.js'
@@ -16,7 +18,7 @@ const comment = byID('comment', HTMLTextAreaElement);
 /** @type {(a: Scheduled, f: Feedback) => void} */
 function showFeedback(a, f) {
   const facts = [
-    a.title,
+    titleOf(a),
     f.record.startedAt && `Started ${formatTime(f.record.startedAt, a.timeZone)}`,
     f.deadline && `Due ${formatTime(f.deadline, a.timeZone)}`,
     describeAids(f),

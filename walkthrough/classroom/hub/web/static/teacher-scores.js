@@ -23,7 +23,7 @@ function scoreCell(s, a) {
   const g = gradeOf(s.id, a.id);
   const open = button(g ? describeGrade(g) : 'Not started',
     () => editGrade(newest(course.students, s), newest(course.assignments, a)));
-  open.title = `${s.name}, ${a.title}`;
+  open.title = `${s.name}, ${titleOf(a)}`;
   const flags = [
     g?.overridden && 'overridden', g?.extended && 'extended', g?.solutions && 'solution viewed',
     g?.recovery && 'restored from a save',
