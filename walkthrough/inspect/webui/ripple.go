@@ -162,11 +162,10 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 		rounds.Inferred = l.Inferred
 		return rounds, err
 	}
-	summaries, err := p.summarize(ctx, []int64{l.ID})
+	failing, err := p.reportsFailure(ctx, l)
 	if err != nil {
 		return line{}, err
 	}
-	failing := summaries[l.ID].failure != "" // a line is a write, so only the status that it wrote counts
 	texts, err := l.Texts(ctx, p.db)
 	for i := range texts {
 		texts[i], _, _ = strings.Cut(texts[i], " ×")
@@ -182,6 +181,17 @@ func (p *Page) line(ctx context.Context, l *ripple.Line) (line, error) {
 	}
 	return line{Lane: l.Lane, Up: -1, Kind: l.Kind, Texts: texts, News: l.News, New: l.Version == 1, Gone: l.Version == 0,
 		Name: path.Base(l.Key), Failing: failing, Rows: []int{}, More: []int{}, Inferred: l.Inferred}, err
+}
+
+// reportsFailure ignores an error that a write only left in the status, as the fix of a stalled Deployment does.
+func (p *Page) reportsFailure(ctx context.Context, l *ripple.Line) (bool, error) {
+	summaries, err := p.summarize(ctx, []int64{l.ID, l.Were[0]})
+	if err != nil {
+		return false, err
+	}
+	failure := summaries[l.ID].failure
+	isInText := l.Status != "" || failure == unreadable
+	return failure != "" && (isInText || failure != summaries[l.Were[0]].failure), nil
 }
 
 func summaryLine(lane string, texts ...string) line {
