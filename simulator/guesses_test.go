@@ -36,7 +36,7 @@ func startGuessedPod(t *testing.T, spec corev1.Container) *guessedPod {
 		Clock:  clocktesting.NewFakeClock(noon),
 		Images: imagemodel.Descriptions{{Name: "*/shop", Ports: []int{8080}, Paths: paths}},
 		Guessed: func(g imagemodel.Guess) {
-			if g.Kind != imagemodel.DescribedProgram {
+			if g.Kind != imagemodel.DescribedProgram && g.Kind < imagemodel.Entered {
 				p.guesses = append(p.guesses, g)
 			}
 		},

@@ -161,7 +161,7 @@ func TestPostponedLabHasNotClosed(t *testing.T) {
 	desk.click("nav", "Assignments")
 	desk.eval(`document.querySelector('#load').click()`)
 	desk.fill("schedule-start", "2090-09-18")
-	desk.see("#changes", "1 student already started it")
+	desk.see("#changes", "1 student is working on it")
 	desk.inspect("teacher-postponing")
 	desk.finish("Load")
 	laptop.see("#connection", "was postponed, and opens")

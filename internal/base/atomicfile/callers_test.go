@@ -12,7 +12,8 @@ import (
 
 // otherRenames lists the files and folders that may rename a file, each with the reason why Write does not fit.
 var otherRenames = map[string]string{
-	"walkthrough/classroom/scenario/resume.go": "moves a saved attempt into an empty folder",
+	"walkthrough/classroom/scenario/resume.go":  "moves a saved attempt into an empty folder",
+	"walkthrough/classroom/lesson/undo.go":      "moves a complete copy of a folder to a new name",
 	"simulator/":                                "the simulated file system is in memory",
 	"docker/internal/agent/volume/atomic.go":    "switches a volume's ..data link, as the kubelet does",
 	"docker/internal/agent/volume/logs.go":      "rotates logs, and stays inside an os.Root",

@@ -205,7 +205,7 @@ func (b *nginxBed) simulate() (outcome nginxOutcome) {
 		files := vfs.NewImage(b.entries...).Overlay(1<<20, nil)
 		mounts := append(slices.Clone(p.FS.Mounts()), vfs.Mount{Path: b.dir, Volume: files})
 		p.FS = vfs.New(p.FS.User, c.kernel.Now, mounts...)
-		p.OnGuess = func(imagemodel.Guess, string) { guessed = true }
+		p.OnGuess = func(g imagemodel.Guess, _ string) { guessed = guessed || g.Kind < imagemodel.Entered }
 		p.host.OnUnknownSetting = func(_ *kernel.Process, setting string) bool {
 			outcome.setting = setting
 			return false

@@ -139,7 +139,7 @@ func TestNginxProxiesToServices(t *testing.T) {
 
 	var guesses []imagemodel.Guess
 	proxy.OnGuess = func(g imagemodel.Guess, _ string) {
-		if g.Kind != imagemodel.GuessedPeer { // the client is in the same container
+		if g.Kind != imagemodel.GuessedPeer && g.Kind < imagemodel.Entered { // the client is in the same container
 			guesses = append(guesses, g)
 		}
 	}

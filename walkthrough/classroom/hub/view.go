@@ -14,8 +14,9 @@ type view struct {
 	Name        string                   `json:"name"`
 	Assignments []*coursework.Assignment `json:"assignments"` // Open applies to this student
 	Assignment  int64                    `json:"assignment"`
-	Submitted   map[int64]int64          `json:"submitted"` // when the student last submitted, by assignment
-	Done        map[int64]bool           `json:"done"`      // see isDone
+	Submitted   map[int64]int64          `json:"submitted"`   // when the student last submitted, by assignment
+	Unconfirmed bool                     `json:"unconfirmed"` // the hub lacks the newest submission
+	Done        map[int64]bool           `json:"done"`        // see isDone
 	Status      workspace.Status         `json:"status"`
 	Size        workspace.Size           `json:"size"`
 	Waiting     bool                     `json:"waiting"` // for help
@@ -41,6 +42,10 @@ func (h *hub) viewOf(s *student) (v view, changed <-chan struct{}) {
 		Name: s.Name(), Assignment: w.Assignment, Submitted: map[int64]int64{}, Status: w.Status, Size: p.size,
 		Waiting: p.helpAt > 0, Watched: p.watchers > 0, Warning: w.Warning, MovedFrom: w.MovedFrom, Now: now,
 		Running: w.Container != "", Done: map[int64]bool{},
+	}
+	var err error
+	if v.Unconfirmed, err = s.workspace.Unconfirmed(w); err != nil {
+		v.Warning = "your submissions could not be read: " + err.Error()
 	}
 	var graded []*coursework.Assignment
 	for _, a := range h.course.All() {

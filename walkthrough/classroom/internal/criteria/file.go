@@ -23,7 +23,8 @@ func parseFile(n *node, o Options) (f *fileCondition, err error) {
 	}
 	f = new(fileCondition)
 	for _, key := range n.keys() {
-		switch field := n.fields[key]; key {
+		field := n.fields[key]
+		switch key {
 		case "file":
 			if err := manifests.CheckPattern(field.text); err != nil {
 				return nil, field.errorf("file: %v", err)

@@ -36,11 +36,16 @@ func (w *Workspace) receive(r *Run) bool {
 
 // hasUnconfirmed reports whether the container announces a submission that the hub has not confirmed.
 func (w *Workspace) hasUnconfirmed(r *Run) (waiting bool, err error) {
-	checksum := w.State().Status.Submission
-	if checksum == "" || checksum == r.confirmed || !w.course.IsGraded(r.Assignment) {
+	return w.Unconfirmed(State{Assignment: r.Assignment, Status: w.State().Status, confirmed: r.confirmed})
+}
+
+// Unconfirmed is hasUnconfirmed for a state that the caller has read. It does not wait for a save.
+func (w *Workspace) Unconfirmed(s State) (waiting bool, err error) {
+	checksum := s.Status.Submission
+	if checksum == "" || checksum == s.confirmed || !w.course.IsGraded(s.Assignment) {
 		return false, nil
 	}
-	submitted, err := w.db.Submissions.IsSubmitted(w.student.Pair(r.Assignment), checksum)
+	submitted, err := w.db.Submissions.IsSubmitted(w.student.Pair(s.Assignment), checksum)
 	return err == nil && !submitted, err
 }
 
@@ -71,6 +76,7 @@ func (w *Workspace) save(ctx context.Context, r *Run) error {
 		r.confirmed = checksum
 	}
 	w.update(func() {
+		w.state.confirmed = r.confirmed
 		w.state.Warning = warning
 		w.unsaved = w.unsaved || warning != ""
 	})

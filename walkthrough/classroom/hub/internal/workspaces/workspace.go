@@ -74,6 +74,8 @@ type State struct {
 	ActiveAt   int64  // the last input; 0 if the student has yet to do anything
 	AdvancedAt int64  // when a step or check was last completed
 	Warning    string // why saving or submitting failed
+
+	confirmed string // a copy of the run's
 }
 
 // Open returns the workspace that a student's row describes. The caller must run [Workspace.Tend].

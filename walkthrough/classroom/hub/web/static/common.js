@@ -10,7 +10,7 @@ import { clearTab } from './tab-storage.js';
  *   checklist: Check[] | null, checkedAt: number, noSolution: string, draft: string, submission: string }} Status
  * @typedef {{ assignments: Assignment[], assignment: number, submitted: Record<number, number>, status: Status,
  *   size: { cols: number, rows: number }, waiting: boolean, watched: boolean, warning: string,
- *   done: Record<number, boolean>,
+ *   done: Record<number, boolean>, unconfirmed: boolean,
  *   name: string, exam?: boolean, retry: boolean, replies: import('./replies.js').Reply[] }} View
  */
 

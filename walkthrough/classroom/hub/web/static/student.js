@@ -21,7 +21,7 @@ import { pathIn } from './working-file.js';
  * @import { RecordView } from './record.js'
  */
 
-// The endings in lifecycle.go.
+// The endings in internal/workspaces/run.go.
 const INTERRUPTED = 4000, PAUSED = 4001, REMOVED = 4002, FAILED = 4003, CLOSED = 4004;
 
 const LABELS = new Map([
@@ -324,11 +324,11 @@ class Room {
    * @param {View} view
    * @param {View | undefined} before
    */
-  #showAssignments({ assignments, assignment, submitted, done, status }, before) {
+  #showAssignments({ assignments, assignment, submitted, done, status, unconfirmed }, before) {
     const open = assignments.filter(a => a.open || a.id === assignment);
     this.#menu.show(open.map(({ id, title }) => ({ id, title: title + (done[id] ? ' ✓' : '') })), assignment);
     document.title = `${this.#home.visible ? 'Course' : open.find(a => a.id === assignment)?.title} - kuberow`;
-    this.#submission.show(assignment, submitted[assignment] ?? 0, status.submission);
+    this.#submission.show(assignment, submitted[assignment] ?? 0, status.submission, unconfirmed);
     const fresh = before && open.find(a => a.id !== assignment &&
       !before.assignments.some(old => old.id === a.id && old.open));
     if (fresh?.open) {

@@ -17,22 +17,31 @@ export class Submission {
   #assignment = 0;
   #received = 0; // when the hub got the last one
   #checksum = ''; // of the last one that the container announced; the hub fetches it a moment later
+  #unconfirmed = false; // the hub lacks that one
+  #outdated = false; // a newer one was sent, which the page has yet to hear of
   #sending = 0;
+  /** @type {Set<unknown>} */
+  #seen = new Set();
 
   /**
    * @param {number} assignment
    * @param {number} received
    * @param {string} checksum
+   * @param {boolean} unconfirmed
    */
-  show(assignment, received, checksum) {
+  show(assignment, received, checksum, unconfirmed = this.#unconfirmed) {
+    this.#outdated &&= assignment === this.#assignment && checksum === this.#checksum;
+    this.#unconfirmed = unconfirmed;
     this.#assignment = assignment;
     this.#received = received;
     this.#checksum = checksum;
+    this.#seen.add(checksum);
     const key = `unsent ${assignment}`, before = recall(key);
     const isNewer = checksum && !earlier(assignment).includes(checksum);
     if (typeof before === 'number' && received > before && isNewer) keep(key, undefined);
     const isUnsent = recall(key) !== undefined;
     let text = received ? `Submitted ${describeTime(received)}` : '', tint = 'done';
+    if (unconfirmed || this.#outdated) [text, tint] = ['Sending…', 'working'];
     if (isUnsent) [text, tint] = this.#sending ? ['Sending…', 'working'] : ['Not sent. Submit again', 'stuck'];
     show(byID('submitted'), text);
     byID('submitted').className = `badge ${tint}`;
@@ -46,7 +55,9 @@ export class Submission {
     this.#sending++;
     this.show(assignment, this.#received, this.#checksum);
     try {
-      remember(assignment, await request());
+      const checksum = await request();
+      remember(assignment, checksum);
+      this.#outdated = Boolean(checksum) && assignment === this.#assignment && !this.#seen.has(checksum);
       keep(key, undefined);
     } finally {
       this.#sending--;

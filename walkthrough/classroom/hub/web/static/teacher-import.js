@@ -76,12 +76,13 @@ function showConflicts(conflicts) {
 /** @param {Member} m */
 const identity = m => [...new Set([m.name, m.email, m.login, m.number])].filter(Boolean).join(' · ');
 
-/** @param {Record<string, Member[] | null>} plan */
+/** @param {Record<string, Member[] | null> & { warnings: string[] | null }} plan */
 function showPlan(plan) {
   /** @param {Member & { inFile?: string, was?: Member }} m */
   const item = m => make('li', {}, m.was ? `${identity(m.was)} → ` : '', identity(m),
     m.inFile ? ` (in the file: ${m.inFile})` : '');
-  show(byID('plan'), ...Object.entries(OUTCOMES).map(([outcome, title]) => {
+  const warnings = (plan.warnings ?? []).map(text => make('p', { className: 'bad' }, text));
+  show(byID('plan'), ...warnings, ...Object.entries(OUTCOMES).map(([outcome, title]) => {
     const members = plan[outcome];
     if (!members?.length) return '';
     return make('details', { open: outcome !== 'unchanged' },

@@ -1,7 +1,7 @@
 // The form that previews and loads a schedule.
 import { byID, call, guarded, make, save, sentence, show } from './common.js';
 import { formatTime, plural } from './record-common.js';
-import { course, gradeOf, input, offerZones, openForm, report, zoneOf } from './teacher-common.js';
+import { input, offerZones, openForm, report, zoneOf } from './teacher-common.js';
 
 /**
  * @import { Scheduled } from './record-common.js'
@@ -36,19 +36,11 @@ const describeDates = a => [
 ].filter(Boolean).join('; ');
 
 /** @param {Change} change */
-function describeInterruption({ before, after }) {
-  if (!before || after.opensAt <= course.now) return '';
-  const affected = course.students.map(s => gradeOf(s.id, before.id)).filter(g => g?.started && g.phase === 'open');
-  if (!affected.length) return '';
-  return `\n${plural(affected.length, 'student')} already started it, and cannot continue until it opens.`;
-}
-
-/** @param {Change} change */
 function describe(change) {
   const { effect, before, after } = change;
   const moved = before && describeDates(before) !== describeDates(after);
   const earlier = moved ? `\nBefore: ${describeDates(before)}.` : '';
-  return `${sentence(effect)} ${sentence(describeDates(after))}${earlier}${describeInterruption(change)}`;
+  return `${sentence(effect)} ${sentence(describeDates(after))}${earlier}`;
 }
 
 /**
