@@ -51,8 +51,9 @@ func TestExtendAllCanBeCorrectedAndWithdrawn(t *testing.T) {
 	c.must(extendAllLine, "{}")
 	c.expectDue("2030-03-24 2030-04-20 2030-04-07")
 
-	c.must(extendAllLine, noonOf("2030-05-01"))
 	c.must("POST assignments/2/students/1/extension", noonOf("2030-04-10"))
+	c.must(extendAllLine, noonOf("2030-05-01"))
+	c.rejects("POST assignments/2/students/1/extension", noonOf("2030-04-11"), "shorten that first")
 	c.must(extendAllLine, "{}")
 	c.expectDue("2030-04-10 2030-04-20 2030-04-07")
 	// An earlier hub stored its Extend all as separate extensions.
@@ -120,7 +121,7 @@ func TestDueDatesFollowTheGeneralExtension(t *testing.T) {
 				*a = state{due: a.due, own: a.own, closed: !a.closed}
 				c.must(path+"/open", fmt.Sprint(!a.closed))
 			case 5:
-				if a.closed || later > a.due {
+				if (a.closed || later > a.due) && later >= until {
 					a.own = later
 					a.isOwn = a.closed
 					c.must(path+"/students/1/extension", noonOf(day(later)))

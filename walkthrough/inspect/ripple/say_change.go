@@ -21,9 +21,11 @@ func (r *Row) did() string {
 }
 
 // Change says what an update changed, such as "replicas 2 → 3", in a long and a short form. Both are empty for a
-// creation, a deletion, a Secret, or a row that is compacted.
+// creation, a deletion, a Secret, or most rows that are compacted.
 func Change(ctx context.Context, db sqlx.QueryerContext, r *Row) (long, short string, err error) {
 	switch {
+	case r.ID == 0 && r.word() == "terminating": // its request tells that
+		return r.word(), r.word(), nil
 	case r.ID == 0 || r.Version <= 1 || strings.HasPrefix(r.Key, "/registry/secrets/"):
 		return "", "", nil
 	case r.Status != "":

@@ -424,7 +424,7 @@ async function selectWrite(id, change) {
 function commandAt(revision, command) {
   const dir = feed.file?.dataDir ?? '.kuberow';
   const flag = dir === '.kuberow' ? '' : ` --data-dir ${dir}`;
-  return dir ? copy('$', `kuberow at ${revision}${flag} -- ${command}`) : '';
+  return dir && revision > compacted ? copy('$', `kuberow at ${revision}${flag} -- ${command}`) : '';
 }
 
 // ---- 6. the page: one function shows the state, everything else changes the state

@@ -31,6 +31,9 @@ func (a *Assignment) Extend(before Record, e Extension, now int64) (Record, erro
 		return before, errors.New("this assignment is open, and has no due date to extend")
 	case isNew && a.Open && until <= a.DueAt:
 		return before, errors.New("the extension must end after the assignment's due date")
+	case isNew && until < a.withGeneral(Record{general: before.general}).ExtendedTo:
+		return before, fmt.Errorf("all of this student's assignments are extended until %s; shorten that first",
+			a.FormatTime(before.general.until))
 	}
 	after := before
 	after.ExtendedTo = until

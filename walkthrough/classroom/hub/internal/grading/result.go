@@ -1,6 +1,7 @@
 package grading
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 
@@ -31,7 +32,7 @@ func Storable(result lab.Handin) (r classdb.Result, err error) {
 	for _, criterion := range result.Results {
 		r.Maximum += float64(criterion.Points) + criterion.Fraction
 		if !criterion.Passed && r.Note == "" {
-			r.Note = criterion.Criterion
+			r.Note = cmp.Or(criterion.Title, criterion.Criterion)
 		}
 	}
 	return r, nil

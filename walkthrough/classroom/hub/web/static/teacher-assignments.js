@@ -87,7 +87,7 @@ function controls(a) {
       call(`${path}/settings`, { released: true });
   };
   const close = () => {
-    const caution = extensions(a) ? ` This also ends ${plural(extensions(a), 'extension')}.` : '';
+    const caution = extensions(a) ? ` This also suspends ${plural(extensions(a), 'extension')}.` : '';
     return confirm(`Close “${a.title}” and collect everyone's work?${caution} You can reopen it.`) &&
       call(`${path}/open`, false);
   };

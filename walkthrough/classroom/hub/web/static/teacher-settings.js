@@ -49,6 +49,29 @@ function offerPlannedDates(a) {
   };
 }
 
+/** @returns {Record<string, unknown>} */
+const readSettings = () => ({
+  opens: input('opens').value, due: input('due').value, timeZone: zones.value, counts: counts.value,
+  released: input('released').checked, exam: input('exam').checked,
+  minutes: input('exam').checked ? Number(input('minutes').value) : 0,
+});
+
+// The fields that another one needs, or gives a new meaning.
+const COMPANIONS = new Map([
+  ['opens', ['timeZone']], ['due', ['timeZone']], ['timeZone', ['opens', 'due']],
+  ['exam', ['released', 'counts', 'minutes']],
+]);
+
+/**
+ * Returns only the edited settings, so that a colleague's change to the others stays.
+ * @param {Record<string, unknown>} before
+ */
+function changedSince(before) {
+  const now = readSettings();
+  const edited = Object.keys(now).filter(name => now[name] !== before[name]);
+  return Object.fromEntries(edited.flatMap(name => [name, ...COMPANIONS.get(name) ?? []]).map(name => [name, now[name]]));
+}
+
 /**
  * @param {string} title
  * @param {Partial<Scheduled>} a Only kind and released may be known before it is assigned.
@@ -67,6 +90,7 @@ export function editSettings(title, a, submit) {
   input('minutes').value = String(a.minutes || '');
   byID('exam-options').hidden = a.kind !== 'lab';
   byID('limit').hidden = !a.exam;
+  const before = readSettings();
   openForm('scheduling', title, () => {
     const due = input('due').value;
     const exam = input('exam').checked;
@@ -75,9 +99,6 @@ export function editSettings(title, a, submit) {
     if (closes && !confirm('This due date has passed. Close the assignment and collect the work now?')) return false;
     const minutes = exam ? Number(input('minutes').value) : 0;
     if (!confirmLimit(a, minutes)) return false;
-    return submit({
-      opens: input('opens').value, due, timeZone: zones.value, counts: counts.value,
-      released: input('released').checked, exam, minutes,
-    });
+    return submit(a.id ? changedSince(before) : readSettings());
   });
 }
