@@ -1,10 +1,13 @@
 package cli
 
 import (
+	"fmt"
+	"io"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"kuberow/internal/base/screen"
 	"kuberow/server/datadir"
 )
 
@@ -31,9 +34,30 @@ event as <invalid>, unless you use kuberow kubectl. kubectl get uses the server'
 			return nil
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			return datadir.Clock(c.Context(), dir, by, c.OutOrStdout())
+			progress, erase := clockProgress(c.ErrOrStderr(), by)
+			defer erase()
+			return datadir.ClockWithProgress(c.Context(), dir, by, c.OutOrStdout(), progress)
 		},
 	}
 	serverDir(c.Flags(), &dir)
 	return c
+}
+
+// clockProgress updates one line on a terminal, once a move has taken a second.
+func clockProgress(out io.Writer, by time.Duration) (show func(gone time.Duration), erase func()) {
+	start := time.Now()
+	isShown := false
+	erase = func() {
+		if isShown {
+			_, _ = fmt.Fprint(out, "\r\x1b[K")
+		}
+		isShown = false
+	}
+	return func(gone time.Duration) {
+		erase()
+		if screen.Of(out).Terminal && time.Since(start) > time.Second && gone < by.Truncate(time.Second) {
+			_, _ = fmt.Fprintf(out, "%s of %s; press Ctrl-C to stop", gone, by)
+			isShown = true
+		}
+	}, erase
 }

@@ -75,7 +75,7 @@ func (c *clockMover) agreeOnMoves(ctx context.Context) error {
 
 // noteMoves writes into this member's rows how far the clock is, and says how much further they want it.
 func (c *clockMover) noteMoves(ctx context.Context, agreed *agreedClock, now int64) (left int64, err error) {
-	move, open, err := c.store.NextClockStep(ctx)
+	move, open, err := c.member.nextMove(ctx, c.store)
 	if err != nil {
 		return 0, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kuberow/controllers"
 	"kuberow/server/clock"
+	"kuberow/server/datadir"
 	"kuberow/server/nodes"
 	"kuberow/server/settings"
 	"kuberow/sqlstore"
@@ -114,7 +115,7 @@ func (c *clockMover) settle(ctx context.Context, runner *controllers.Runner) (ne
 // makeMoves moves the clock until no row asks for more.
 func (c *clockMover) makeMoves(ctx context.Context) error {
 	for {
-		m, more, err := c.store.NextClockStep(ctx)
+		m, more, err := c.member.nextMove(ctx, c.store)
 		if err != nil || !more {
 			return err
 		}
@@ -133,5 +134,19 @@ func (c *clockMover) makeMoves(ctx context.Context) error {
 			return fmt.Errorf("move the clock: %w", err)
 		}
 		c.moving.Step(time.Duration(seconds)*time.Second, time.Unix(m.Began, 0))
+	}
+}
+
+// nextMove returns the first move that is unfinished, and whose command has not been killed.
+func (m *member) nextMove(ctx context.Context, store *sqlstore.Store) (sqlstore.ClockStep, bool, error) {
+	for {
+		move, found, err := store.NextClockStep(ctx)
+		if err != nil || !found {
+			return move, false, err
+		}
+		ended, err := datadir.EndAbandonedMove(ctx, m.config.DataDir, move.ID)
+		if err != nil || !ended {
+			return move, err == nil, err
+		}
 	}
 }

@@ -2,6 +2,8 @@ package server_test
 
 import (
 	"context"
+	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -15,6 +17,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/internal/base/dbfile"
+	"kuberow/server/datadir"
 )
 
 const sleeper = `"template":{"metadata":{"labels":{"app":"a"}},"spec":{"restartPolicy":"Never",
@@ -88,5 +91,28 @@ func TestALongJumpSkipsOnlyHeartbeats(t *testing.T) {
 	}
 	if len(got) != len(want) || rows > allRows/2 {
 		t.Errorf("got %d writes in %d rows, want %d in far fewer than %d", len(got), rows, len(want), allRows)
+	}
+}
+
+func TestAJumpEndsWithItsCommand(t *testing.T) {
+	dir := t.TempDir()
+	running, err := startSeeded(t, dir, "jump")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = running.Stop() }()
+	db := sqlx.MustOpen("sqlite", dbfile.URI(filepath.Join(dir, "cluster.db"), "mode=rw&_pragma=busy_timeout(60000)"))
+	defer func() { _ = db.Close() }()
+	if err := os.WriteFile(filepath.Join(dir, ".clock-7.lock"), []byte("\n"), 0o600); err != nil { // as a kill leaves it
+		t.Fatal(err)
+	}
+	db.MustExecContext(t.Context(), `INSERT INTO clock_step (id, seconds) VALUES (7, 1000000)`)
+	if err := datadir.ClockWithProgress(t.Context(), dir, time.Minute, io.Discard, func(time.Duration) {}); err != nil {
+		t.Fatal(err)
+	}
+	var gone int64
+	left, _ := filepath.Glob(filepath.Join(dir, ".clock-*"))
+	if err := db.GetContext(t.Context(), &gone, `SELECT sum(gone) FROM clock_step`); err != nil || gone != 60 || left != nil {
+		t.Errorf("the clock went %d seconds, and left %q: %v", gone, left, err)
 	}
 }

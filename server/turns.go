@@ -203,7 +203,7 @@ func (t *turns) moveClock() error {
 	defer t.leader.AnnounceJump(0)
 	var jump longJump
 	for {
-		m, more, err := t.store.NextClockStep(t.ctx)
+		m, more, err := t.member.nextMove(t.ctx, t.store)
 		if err != nil || !more {
 			return err
 		}

@@ -17,6 +17,12 @@ const unheard = 10 * time.Second
 
 // Clock prints the cluster's time, after moving it forward by so much.
 func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) error {
+	return ClockWithProgress(ctx, dir, by, out, nil)
+}
+
+// ClockWithProgress is [Clock], and calls progress with the time that has passed. If that is not nil, the move also
+// ends when this process is killed.
+func ClockWithProgress(ctx context.Context, dir string, by time.Duration, out io.Writer, progress func(time.Duration)) error {
 	open := OpenToRead
 	if by > 0 {
 		open = openToWrite
@@ -27,7 +33,7 @@ func Clock(ctx context.Context, dir string, by time.Duration, out io.Writer) err
 	}
 	defer db.Close()
 	if by > 0 {
-		if err := moveForward(ctx, dir, db, int64(by/time.Second)); err != nil {
+		if err := moveForward(ctx, dir, db, int64(by/time.Second), progress); err != nil {
 			return err
 		}
 	}
@@ -57,7 +63,7 @@ func ClockAhead(ctx context.Context, dir string) (time.Duration, error) {
 }
 
 // moveForward asks the server for a move, and returns when it is made. Who gives up waiting stops the clock where it is.
-func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64) error {
+func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64, progress func(time.Duration)) error {
 	if err := rejectImported(ctx, db); err != nil {
 		return err
 	}
@@ -68,6 +74,9 @@ func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64) er
 	if err := db.GetContext(ctx, &id, `INSERT INTO clock_step (seconds) VALUES (?) RETURNING id`, seconds); err != nil {
 		return fmt.Errorf("request a clock step: %w", err)
 	}
+	if progress != nil {
+		defer ownMove(FirstDir(dir), id)()
+	}
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	var gone int64 // an interrupted query leaves the last value
@@ -76,6 +85,9 @@ func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64) er
 		var began bool
 		if err := db.QueryRowxContext(ctx, `SELECT gone, began IS NOT NULL FROM clock_step WHERE id = ?`, id).Scan(&gone, &began); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("read the clock's progress: %w", err)
+		}
+		if progress != nil {
+			progress(time.Duration(gone) * time.Second)
 		}
 		switch {
 		case gone >= seconds:
