@@ -92,7 +92,7 @@ func (p *Page) change(ctx context.Context, r *ripple.Row) (string, error) {
 		return what, nil
 	}
 	what, _, err := ripple.Change(ctx, p.db, r)
-	if err == nil {
+	if err == nil && r.ID != 0 { // compacted rows have no ID
 		p.changes.Put(r.ID, what, cacheEntryBytes+len(what))
 	}
 	return what, err
