@@ -89,9 +89,6 @@ func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
 	if err != nil {
 		return fmt.Errorf("read the range of revisions: %w", err)
 	}
-	if e.known, err = redact.ReadKnown(ctx, db); err != nil {
-		return err
-	}
 	if e.repository, e.previous, err = openRepository(dir); err != nil {
 		return err
 	}
@@ -107,6 +104,21 @@ func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
 	if err := tidy(dir); err != nil {
 		return fmt.Errorf("remove an unfinished pack: %w", err)
 	}
+	isCurrent, err := e.isCurrent(ctx, db)
+	if err == nil && !isCurrent {
+		err = e.catchUp(ctx, db, oldest, newest)
+	}
+	if err != nil {
+		return err
+	}
+	e.Kept, err = checkOut(e.repository, dir, e.previous)
+	return err
+}
+
+func (e *exporter) catchUp(ctx context.Context, db *sqlx.DB, oldest, newest int64) (err error) {
+	if e.known, err = redact.ReadKnown(ctx, db); err != nil {
+		return err
+	}
 	if err := e.begin(ctx, db, min(max(e.revision, oldest), newest)); err != nil {
 		return err
 	}
@@ -115,8 +127,7 @@ func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
 			return err
 		}
 	}
-	e.Kept, err = checkOut(e.repository, dir, e.previous)
-	return err
+	return e.noteFinished()
 }
 
 // exporter is a repository that is being written to.
