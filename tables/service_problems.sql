@@ -38,11 +38,10 @@ UNION ALL
 -- Operators create Services ahead of need, so those with an owner are left out.
 SELECT 'selector' AS rule, s.key, 'no endpoints' AS symptom,
   'The Service selects pods with ' || {{pairs selector}} || coalesce((
-      SELECT printf(', but only in its own namespace, %s. Such pods are in %s.', s.namespace, group_concat(name, ', '))
+      SELECT ', but only in its own namespace, ' || s.namespace || '. Such pods are in ' || group_concat(name, ', ') || '.'
       FROM (SELECT DISTINCT o.namespace AS name FROM all_objects AS o
         WHERE o.key GLOB '/registry/pods/*' AND o.namespace <> s.namespace AND {{selects s.selector; o.json; '$'}}
-        ORDER BY 1 LIMIT 5)
-      HAVING count(*) > 0),
+        ORDER BY 1 LIMIT 5)),
     printf(', and no pod has %s.', iif(instr(selector, '","'), 'all of these labels', 'that label'))) AS cause,
   -- Besides the selector, every workload that it has ever matched is a suspect.
   json_set((SELECT json_set(json_group_object(matched, path), printf('$."%s"', s.key), '$.spec.selector') FROM (

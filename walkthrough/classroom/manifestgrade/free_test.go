@@ -150,3 +150,9 @@ criteria: [{name: a, points: 1, run: kubectl exec web -c client -- wget -qO- loc
 		"default": {with("ports: [{containerPort: 1180}]"), "-", "takes its ports from HTTP_PORT"},
 	})
 }
+
+func TestFeedbackFindsPodsInAnotherNamespace(t *testing.T) {
+	l := labOf(t, "", "{manifests: true, nodes: 1, criteria: [{name: a, points: 1, expect: {kind: Service}}]}", "")
+	elsewhere := strings.Replace(oneFile(tier("web", "nginx", 80, 80)...), "{name: web}", "{name: web, namespace: shop}", 1)
+	expectGrades(t, l, map[string]gradeCase{"ada": {tree{"a.yaml": elsewhere}, "+", "Such pods are in shop."}})
+}
