@@ -17,7 +17,9 @@ func TestVirtualNodesDoNotShortenTheHistory(t *testing.T) {
 	api.create(path, `{metadata: {name: notes}, data: {a: first}}`)
 	created := c.store.Revision()
 	api.remove(path + "/notes")
-	must(t, datadir.Clock(t.Context(), dir, 20*time.Minute, io.Discard))
+	for range 2 { // one long move would skip the heartbeats
+		must(t, datadir.Clock(t.Context(), dir, 10*time.Minute, io.Discard))
+	}
 	if c.store.CompactRevision() <= created {
 		t.Fatal("the heartbeats caused no compaction")
 	}
