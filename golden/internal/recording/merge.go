@@ -105,10 +105,12 @@ type merger struct {
 
 func (m *merger) result(runs []*result) result {
 	merged := result{exit: runs[0].exit}
-	for _, r := range arrange(pairRuns(runs)) {
-		if m.isRoutine(r) {
-			continue
-		}
+	requests := arrange(pairRuns(runs))
+	// Helm's routine reads stay if they are all that the command can be checked by.
+	if rest := slices.DeleteFunc(slices.Clone(requests), m.isRoutine); len(rest)+len(runs[0].output) > 0 {
+		requests = rest
+	}
+	for _, r := range requests {
 		m.sortUnordered(r)
 		m.fill(r)
 		merged.requests = append(merged.requests, r)

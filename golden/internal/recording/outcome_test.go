@@ -160,6 +160,10 @@ func TestHelmsBookkeepingIsFolded(t *testing.T) {
 	wantVerdicts(t, f, func(script string) *Run { return play(t, script) }, map[string]bool{
 		script("deployed", "b"): true, script("failed", "b"): false, script("deployed", "c"): false,
 	})
+
+	const list = "GET secrets/sh.helm.release.v1.shop.v1 404 null null" + helm
+	wantPart(t, record(t, "$ client", list).String(), "sh.helm.release.v1.shop.v1")
+	wantPart(t, record(t, "$ client", list+"; print none").String(), "!sh.helm.release.v1.shop.v1")
 }
 
 func TestReadableSecrets(t *testing.T) {
