@@ -37,7 +37,10 @@ func (c *course) changeOneStudentAtATime(random *rand.Rand) {
 	for range steps {
 		s := c.student(1 + random.Int64N(3))
 		line, body := randomException(random, s.ID, c.course.Graded()[random.IntN(6)].ID)
-		c.must(line, body)
+		// An extension that ends before the student's general one is refused.
+		if w := c.asStaff(c.key(), line, body); w.Code != 200 {
+			expect(c.t, w, 400, "shorten that first")
+		}
 		after := c.exportedCells()
 		for _, other := range c.everyone() {
 			changed := !maps.Equal(before[other.Name()], after[other.Name()])
