@@ -19,7 +19,7 @@ import (
 )
 
 // A program that follows the manual of this commit must keep working.
-const manualCommit = "dc085d83"
+const manualCommit = "c6a243f9"
 
 // These paths, like the names of all pages here, are those of manualCommit. They stay if the files move.
 const (

@@ -51,6 +51,7 @@ func runScripts(t *testing.T, files []string) {
 		t.Fatal("KUBECTL is not set: it names the kubectl to run, make test builds one")
 	}
 	etcdctl := e2e.Optional(t, "ETCDCTL")
+	helm := e2e.Optional(t, "HELM")
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -71,6 +72,7 @@ func runScripts(t *testing.T, files []string) {
 			if etcdctl != "" {
 				programs["etcdctl"] = etcdctl
 			}
+			e.Setenv("HELM", helm)
 			for name, target := range programs {
 				if err := os.Symlink(target, filepath.Join(bin, name)); err != nil {
 					return err
@@ -103,6 +105,8 @@ func runScripts(t *testing.T, files []string) {
 				return docker, nil
 			case "etcdctl":
 				return etcdctl != "", nil
+			case "helm":
+				return helm != "", nil
 			case "userns":
 				return exec.Command("unshare", "--map-root-user", "--mount", "--net", "true").Run() == nil, nil
 			case "sqlite3":

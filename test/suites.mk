@@ -91,7 +91,7 @@ long = $(filter-out $(call patterns,$(2)),$(filter $(call patterns,$(1)),$(LONG)
 patterns = $(patsubst ./%,kuberow/%,$(subst /...,,$(1)) $(subst /...,/%,$(1)))
 
 # The chart in examples is replayed too once test-tools has installed Helm.
-compat: bin/kuberow $(KUBECTL) ## Open the files that earlier builds stored, and run the examples of dc085d83's manual (needs the Git history)
+compat: bin/kuberow $(KUBECTL) ## Open the files that earlier builds stored, and run the examples of c6a243f9's manual (needs the Git history)
 	$(E2E) HELM="$(abspath $(wildcard $(HELM)))" \
 		$(GOTEST) -tags compat -vet=off -count=1 -timeout 60m -parallel 4 -run '^$(COMPAT_PREFIX)' $(COMPAT_PACKAGES)
 

@@ -1,7 +1,7 @@
-# The examples of dc085d83's manual that no longer work, on purpose. make compat fails if another example breaks, if one
+# The examples of c6a243f9's manual that no longer work, on purpose. make compat fails if another example breaks, if one
 # of these works, or if docs/upgrading.md lacks its row. A failure prints the start of an entry.
 #
-# - page: docs/history.md                   # its path in dc085d83
+# - page: docs/history.md                   # its path in c6a243f9
 #   example: kuberow why deployment/web     # a part of the command, the sh block or the query
 #   prints: unknown command "why"           # a part of today's output; omit it if there is none
 #   instead: kuberow cause deployment/web   # optional: what users run now; it must succeed, and later examples see its effects
@@ -13,11 +13,6 @@
   example: kuberow import --data-dir copy dump.yaml
   prints: (not known to be complete)
   row: A working object is not reported as missing
-
-- page: docs/gateway.md
-  example: kuberow kubectl get gateway
-  prints: edge   kuberow   10.96.
-  row: With `--deterministic`, addresses and names that are generated afterward differ
 
 - page: docs/history.md
   example: kuberow why replicaset/web-b94b6554
