@@ -278,7 +278,7 @@ func (t *test) printSummary(findings int, complete bool) {
 	}
 	for _, reason := range skipReasons {
 		if skipped[reason] > 0 {
-			fmt.Fprintf(t.Out, "Skipped %s, because %s.\n", plural(skipped[reason], "fault"), reason)
+			fmt.Fprintf(t.Out, "Skipped %s, because %s.\n", screen.Count(skipped[reason], "fault"), reason)
 		}
 	}
 	if t.reference != nil {
@@ -292,15 +292,8 @@ func (t *test) printSummary(findings int, complete bool) {
 	} else if !complete {
 		verdict = "STOPPED"
 	}
-	fmt.Fprintf(t.Out, "%s: %s from %s in %s\n", verdict, plural(findings, "finding"),
-		plural(t.fired(), "faulted run"), time.Since(t.began).Round(time.Second))
-}
-
-func plural(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
+	fmt.Fprintf(t.Out, "%s: %s from %s in %s\n", verdict, screen.Count(findings, "finding"),
+		screen.Count(t.fired(), "faulted run"), time.Since(t.began).Round(time.Second))
 }
 
 // notesOn returns the notes about one fault.

@@ -19,13 +19,12 @@ import (
 	"kuberow/internal/base/version"
 	"kuberow/internal/model/addons"
 	"kuberow/walkthrough/inspect/diagnose"
-	"kuberow/walkthrough/inspect/ripple"
 )
 
 // printCaveats says what a passing run does not show.
 func (s *session) printCaveats(f *recording.File) {
 	if n := f.Failures(); n > 0 {
-		fmt.Fprintf(s.Out, "%s failed as recorded.\n", ripple.Count(n, "command"))
+		fmt.Fprintf(s.Out, "%s failed as recorded.\n", screen.Count(n, "command"))
 	}
 	if names := f.Uncompared(); names != "" {
 		fmt.Fprintf(s.Out, "Not compared in full: %s.\n", names)

@@ -14,7 +14,6 @@ import (
 	"kuberow/golden/internal/recording"
 	"kuberow/internal/base/screen"
 	"kuberow/server"
-	"kuberow/walkthrough/inspect/ripple"
 )
 
 // Replay holds the settings with which files are replayed. It has no state, so several files can run at once.
@@ -123,7 +122,7 @@ func (p *Replay) verify(ctx context.Context, d *document) (same bool, err error)
 			}
 		}
 		fmt.Fprintf(p.Out, "%s (- recorded, + now). If the new behavior is right, add --update.\n",
-			ripple.Count(len(report), "difference"))
+			screen.Count(len(report), "difference"))
 	}
 	return false, nil
 }

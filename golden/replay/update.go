@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kuberow/golden/internal/recording"
-	"kuberow/walkthrough/inspect/ripple"
+	"kuberow/internal/base/screen"
 )
 
 // An update runs the commands until a run holds no surprise, within these limits.
@@ -153,7 +153,7 @@ func (s *session) printUpdate(merged *recording.File, runs int) {
 	fmt.Fprint(s.Out, merged.LooseOutput(s.document.path))
 	s.printFindings(merged)
 	fmt.Fprintf(s.Out, "Updated %s with %s from %s. Review the changes before you commit them.\n",
-		s.document.title(), ripple.Count(merged.Requests(), "request"), ripple.Count(runs, "run"))
+		s.document.title(), screen.Count(merged.Requests(), "request"), screen.Count(runs, "run"))
 	s.printCaveats(merged)
 }
 

@@ -35,15 +35,15 @@ func (t *teller) told(r *reading, s style) []string {
 	case kind == "APIGroupDiscoveryList":
 		return t.discovered(o)
 	case kind == "APIResourceList" || kind == "APIGroupList" || kind == "APIVersions":
-		return []string{kind + ", " + ripple.Count(len(items(o, "resources"))+len(items(o, "groups"))+len(items(o, "versions")), "item")}
+		return []string{kind + ", " + screen.Count(len(items(o, "resources"))+len(items(o, "groups"))+len(items(o, "versions")), "item")}
 	case strings.HasSuffix(kind, "List") && text(o, "metadata", "name") == "":
-		return []string{kind + ", " + ripple.Count(len(items(o, "items")), "item")}
+		return []string{kind + ", " + screen.Count(len(items(o, "items")), "item")}
 	case kind != "" && text(o, "metadata", "name") != "":
 		lines = t.object(r, o, s)
 	case kind != "":
 		lines = append([]string{kind}, limit(foldObject(body(o, s), s.width-len(indent), false), s)...)
 	case paths != nil:
-		return []string{"OpenAPI, " + ripple.Count(len(paths), "path")}
+		return []string{"OpenAPI, " + screen.Count(len(paths), "path")}
 	case o != nil:
 		return limit(foldObject(o, s.width-len(indent), false), s)
 	default:
@@ -94,7 +94,7 @@ func asSent(sent, got object, s style) []string {
 	if len(changed) == 0 {
 		lines = []string{"as sent"}
 		if more > 0 {
-			lines[0] += ", and " + ripple.Count(more, "field") + " more"
+			lines[0] += ", and " + screen.Count(more, "field") + " more"
 		}
 	}
 	return append(lines, limit(changeLines(changed), s)...)
@@ -123,11 +123,11 @@ func (t *teller) discovered(o object) (lines []string) {
 	}
 	switch {
 	case len(lines) > 0:
-		return append(lines, "and "+ripple.Count(kinds-len(lines), "other kind"))
+		return append(lines, "and "+screen.Count(kinds-len(lines), "other kind"))
 	case groups == 1:
-		return []string{ripple.Count(kinds, "kind")}
+		return []string{screen.Count(kinds, "kind")}
 	}
-	return []string{ripple.Count(kinds, "kind") + " in " + ripple.Count(groups, "group")}
+	return []string{screen.Count(kinds, "kind") + " in " + screen.Count(groups, "group")}
 }
 
 // names says whether a word of the command line is one of these names.
@@ -179,7 +179,7 @@ func limit(lines []string, s style) []string {
 	}
 	rest := len(lines) - fewLines
 	lines = lines[:fewLines:fewLines]
-	return append(lines, "and "+ripple.Count(rest, "other line"))
+	return append(lines, "and "+screen.Count(rest, "other line"))
 }
 
 func wrap(sentence string, s style) []string {

@@ -74,7 +74,7 @@ func (s *Screen) sentences() []string {
 	if !last.IsZero() {
 		took = " in " + tookOf(last.Sub(s.began))
 	}
-	count := fmt.Sprintf("%s sent %s%s.", name, ripple.Count(s.count, "request"), took)
+	count := fmt.Sprintf("%s sent %s%s.", name, screen.Count(s.count, "request"), took)
 	var parts []string
 	for _, sentence := range append(s.before(name), s.about(name)...) {
 		if !slices.Contains(parts, sentence) {
@@ -136,7 +136,7 @@ func (s *Screen) about(name string) (sentences []string) {
 			sentences = append(sentences, fmt.Sprintf("The server rejected a write as a conflict: the client sent resourceVersion %s, but the object has a newer one.", f.sent))
 		case f.Status >= http.StatusBadRequest || f.Status == 0:
 		case f.watches():
-			sentences = append(sentences, fmt.Sprintf("A watch received %s.", ripple.Count(f.events, "event")))
+			sentences = append(sentences, fmt.Sprintf("A watch received %s.", screen.Count(f.events, "event")))
 		case f.Status == http.StatusSwitchingProtocols:
 			sentences = append(sentences, fmt.Sprintf("One was upgraded to a stream: %s sent, %s received.", orNone(bytesOf(f.Sent.Size)), orNone(bytesOf(f.Answer.Size))))
 		case kind == "Table" && i > 0 && s.facts[i-1].discovery():

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"kuberow/internal/base/screen"
-	"kuberow/walkthrough/inspect/ripple"
 )
 
 // fewRows are shown of a table that has many.
@@ -33,7 +32,7 @@ func headings(o any) (shown []heading, wide int) {
 func table(o object, s style) []string {
 	columns, wide := headings(o)
 	rows := items(o, "rows")
-	title := fmt.Sprintf("Table of %s and %s", ripple.Count(len(columns)+wide, "column"), ripple.Count(len(rows), "row"))
+	title := fmt.Sprintf("Table of %s and %s", screen.Count(len(columns)+wide, "column"), screen.Count(len(rows), "row"))
 	if version := text(o, "metadata", "resourceVersion"); version != "" {
 		title += ", resourceVersion " + version
 	}
@@ -49,7 +48,7 @@ func table(o object, s style) []string {
 		lines[0] += fmt.Sprintf("  (%d more with -o wide)", wide)
 	}
 	if rest := len(rows) - len(shown); rest > 0 {
-		lines = append(lines, "and "+ripple.Count(rest, "other row"))
+		lines = append(lines, "and "+screen.Count(rest, "other row"))
 	}
 	return append([]string{title}, lines...)
 }

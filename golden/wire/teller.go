@@ -9,7 +9,6 @@ import (
 
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/inspect/redact"
-	"kuberow/walkthrough/inspect/ripple"
 )
 
 // teller puts exchanges into words. All that the client says is shown; of an answer what is new in it, which depends on what came before.
@@ -122,7 +121,7 @@ func (t *teller) said(r *reading, s style) (lines []string) {
 	case []any: // a JSON patch
 		for _, operation := range o {
 			if value := items(operation, "value"); !s.whole && text(operation, "path") == "/metadata/managedFields" {
-				operation.(object)["value"] = ripple.Count(len(value), "manager")
+				operation.(object)["value"] = screen.Count(len(value), "manager")
 			}
 		}
 		return append(lines, foldList(o, s.width-len(indent), s.whole)...)
@@ -168,9 +167,9 @@ func (t *teller) event(e *Exchange, event Event, s style) *Block {
 	case kind == "Table":
 		b.Answered += ": "
 		if columns := len(items(o, "columnDefinitions")); columns > 0 {
-			b.Answered += ripple.Count(columns, "column") + ", "
+			b.Answered += screen.Count(columns, "column") + ", "
 		}
-		b.Answered += ripple.Count(len(items(o, "rows")), "row")
+		b.Answered += screen.Count(len(items(o, "rows")), "row")
 		b.Told = t.seen.rowEvent(o)
 	default:
 		b.Answered += ": " + kind + " " + text(o, "metadata", "name") + ", resourceVersion " + text(o, "metadata", "resourceVersion")

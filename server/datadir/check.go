@@ -46,8 +46,8 @@ func Check(ctx context.Context, dir string, out io.Writer) error {
 	case err != nil:
 		return fmt.Errorf("check: %w", err)
 	case n > 0:
-		return fmt.Errorf("%d %s in %s: keep a copy of the directory, then restore a snapshot or report a bug",
-			n, plural(n, "problem"), path)
+		return fmt.Errorf("%s in %s: keep a copy of the directory, then restore a snapshot or report a bug",
+			screen.Count(n, "problem"), path)
 	}
 	var rows, live, requests, log, revision int64
 	err = tx.QueryRowxContext(ctx, `SELECT (SELECT count(*) FROM kv), (SELECT count(*) FROM live),
@@ -91,11 +91,4 @@ func printInvariant(out io.Writer, sentence string, problems []sqlstore.Problem)
 		}
 	}
 	fmt.Fprintf(out, "%-6s  %s\n%s", verdict, sentence, details)
-}
-
-func plural(n int, word string) string {
-	if n == 1 {
-		return word
-	}
-	return word + "s"
 }

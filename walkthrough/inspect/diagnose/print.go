@@ -97,7 +97,7 @@ func (w Write) describeChanges(namespace string) (lines []string) {
 		lines = append(lines, object+": "+c.String())
 	}
 	if more := len(w.Changes) - maxChanges; more > 0 {
-		lines = append(lines, "and "+count(int64(more), "more field"))
+		lines = append(lines, "and "+screen.Count(more, "more field"))
 	}
 	return lines
 }
@@ -119,20 +119,13 @@ func (c Change) String() string {
 func span(seconds int64) string {
 	switch {
 	case seconds < 120:
-		return count(seconds, "second")
+		return screen.Count(seconds, "second")
 	case seconds < 2*3600:
-		return count(seconds/60, "minute")
+		return screen.Count(seconds/60, "minute")
 	case seconds < 48*3600:
-		return count(seconds/3600, "hour")
+		return screen.Count(seconds/3600, "hour")
 	}
-	return count(seconds/(24*3600), "day")
-}
-
-func count(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return screen.Count(seconds/(24*3600), "day")
 }
 
 // summarize returns one line for the objects that have the same kind and symptom.

@@ -33,7 +33,7 @@ func (r *Ripple) heading(ctx context.Context, db sqlx.QueryerContext, width int)
 	if len(requests) > 0 {
 		title = Title(&requests[0])
 	}
-	first := fmt.Sprintf("One %s, %s retained.", title, count(r.Rows, "row"))
+	first := fmt.Sprintf("One %s, %s retained.", title, screen.Count(r.Rows, "row"))
 	second := fmt.Sprintf("History before revision %d was compacted, so writes may be missing.", compacted)
 	return screen.Wrap(first, "", width) + "\n" + screen.Wrap(second, "", width), nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kuberow/internal/base/fielddiff"
+	"kuberow/internal/base/screen"
 )
 
 // Field is one field of an object that differs between two of its rows.
@@ -47,7 +48,7 @@ func compareJSON(was, now *lazyValue) (fields []Field) {
 	after := now.decoded()
 	if (before == nil || after == nil) && len(was.text) > 0 && len(now.text) > 0 && !bytes.Equal(was.text, now.text) {
 		return []Field{{
-			Path: wholeValue, Was: count(len(was.text), "byte"), Now: count(len(now.text), "other byte"), isDetail: true,
+			Path: wholeValue, Was: screen.Count(len(was.text), "byte"), Now: screen.Count(len(now.text), "other byte"), isDetail: true,
 		}}
 	}
 	for _, c := range fielddiff.Compare(before, after, fielddiff.Options{Leaves: true}) {

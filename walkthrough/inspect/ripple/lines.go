@@ -28,8 +28,5 @@ func Since(ctx context.Context, db sqlx.QueryerContext, revision int64) ([]Row, 
 	return rows, err
 }
 
-// Count is 1 row, 2 rows.
-func Count(n int, what string) string { return count(n, what) }
-
 // Spell is a number as it stands in a sentence.
 func Spell(n int) string { return spell(n) }

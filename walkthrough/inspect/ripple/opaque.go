@@ -1,6 +1,10 @@
 package ripple
 
-import "kuberow/internal/base/lazyregexp"
+import (
+	"kuberow/internal/base/lazyregexp"
+
+	"kuberow/internal/base/screen"
+)
 
 // shortestOpaque is longer than any name, digest or password, and shorter than an encoded certificate or archive.
 const shortestOpaque = 256
@@ -16,7 +20,7 @@ func withSizes(text, unit string) string {
 		if len(encoded) < shortestOpaque {
 			return encoded
 		}
-		return "(" + count(len(encoded), unit) + ")"
+		return "(" + screen.Count(len(encoded), unit) + ")"
 	})
 }
 

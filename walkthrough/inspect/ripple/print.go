@@ -105,7 +105,7 @@ func (r *Ripple) headline(aftermath string, width int) string {
 		answer = fmt.Sprintf("%s wrote %d. %s wrote %d more in %s.", capital(r.By), r.Yours, capital(others(n)), r.Rows-r.Yours, took(r.Took))
 		answer = strings.TrimSpace(answer + " " + aftermath)
 	}
-	return screen.Wrap(fmt.Sprintf("One %s, %s.", r.Title, count(r.Rows, "row")), "", width) + "\n" + screen.Wrap(answer, "", width)
+	return screen.Wrap(fmt.Sprintf("One %s, %s.", r.Title, screen.Count(r.Rows, "row")), "", width) + "\n" + screen.Wrap(answer, "", width)
 }
 
 // Sentence is the summary in one line: One kubectl apply, 34 rows: you wrote 4, five components wrote 30 more in 213 ms.
@@ -119,7 +119,7 @@ func (r *Ripple) sentence(aftermath string) string {
 			answer += "; " + aftermath
 		}
 	}
-	return fmt.Sprintf("One %s, %s: %s.", r.Title, count(r.Rows, "row"), answer)
+	return fmt.Sprintf("One %s, %s: %s.", r.Title, screen.Count(r.Rows, "row"), answer)
 }
 
 func others(n int) string {
@@ -141,28 +141,18 @@ func capital(word string) string {
 func (r *Ripple) rest(hidden int) string {
 	var parts []string
 	if hidden > 0 {
-		parts = append(parts, count(hidden, "more line"))
+		parts = append(parts, screen.Count(hidden, "more line"))
 	}
 	if r.Events > 0 {
-		parts = append(parts, count(r.Events, "event"))
+		parts = append(parts, screen.Count(r.Events, "event"))
 	}
 	if r.Steps > 0 {
-		parts = append(parts, count(r.Steps, "intermediate update"))
+		parts = append(parts, screen.Count(r.Steps, "intermediate update"))
 	}
 	if len(parts) == 0 {
 		return ""
 	}
 	return "and " + strings.Join(parts, ", ")
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	if strings.HasSuffix(what, "s") {
-		what += "e"
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }
 
 func spell(n int) string {

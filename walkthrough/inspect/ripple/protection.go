@@ -9,6 +9,8 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"kuberow/internal/base/screen"
 )
 
 // usersByFinalizer has the queries that list the users of the object with a key.
@@ -57,11 +59,11 @@ func (d *Deletion) findUsers(ctx context.Context, db sqlx.QueryerContext, key st
 		case len(users) == 1 && blocks:
 			d.Holds[i].inUse = "its dependent " + users[0] + " still exists"
 		case len(users) > 1 && blocks:
-			d.Holds[i].inUse = fmt.Sprintf("%s and %s still exist", users[0], count(len(users)-1, "other dependent"))
+			d.Holds[i].inUse = fmt.Sprintf("%s and %s still exist", users[0], screen.Count(len(users)-1, "other dependent"))
 		case len(users) == 1:
 			d.Holds[i].inUse = users[0] + " uses it"
 		case len(users) > 1:
-			d.Holds[i].inUse = fmt.Sprintf("%s and %s use it", users[0], count(len(users)-1, "other pod"))
+			d.Holds[i].inUse = fmt.Sprintf("%s and %s use it", users[0], screen.Count(len(users)-1, "other pod"))
 		}
 	}
 	return nil

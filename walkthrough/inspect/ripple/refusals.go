@@ -76,7 +76,7 @@ func (r *Ripple) refused(ctx context.Context, db sqlx.QueryerContext) (string, e
 	}
 	clause := all[0].Clause(longestQuote)
 	if more := len(all) - 1; more > 0 {
-		clause += fmt.Sprintf(" (and %s; see kuberow ripple --all %d)", count(more, "other refusal"), r.Origin)
+		clause += fmt.Sprintf(" (and %s; see kuberow ripple --all %d)", screen.Count(more, "other refusal"), r.Origin)
 	}
 	return clause, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/inspect/redact"
 )
 
@@ -291,11 +292,11 @@ func (l *Line) progress(now []byte) string {
 		}
 	case "CronJob":
 		active, _ := o.Status.Active.([]any) // a Job has a number there
-		return count(len(active), "Job") + " active"
+		return screen.Count(len(active), "Job") + " active"
 	case "Node":
 		return map[bool]string{true: "Ready", false: "NotReady"}[is("Ready")]
 	case "Endpoints", "EndpointSlice":
-		return count(len(readyAddresses(now)), "address")
+		return screen.Count(len(readyAddresses(now)), "address")
 	}
 	return o.Status.Phase
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/screen"
 )
 
 // replicaSet is what a line says about one row of a ReplicaSet.
@@ -50,7 +52,7 @@ func (l *Line) describeReplicaSet(ctx context.Context, db sqlx.QueryerContext) (
 	var long, short string
 	switch {
 	case l.Version == 1:
-		long = " with " + count(int(rs.Replicas), "replica")
+		long = " with " + screen.Count(int(rs.Replicas), "replica")
 		short = long
 	case l.Scaled != 0:
 		short = fmt.Sprintf(" %d → %d", rs.Replicas-l.Scaled, rs.Replicas)
@@ -68,7 +70,7 @@ func (l *Line) describeReplicaSet(ctx context.Context, db sqlx.QueryerContext) (
 
 // describeRounds says how many rounds a summary has, and what they did in all.
 func (l *Line) describeRounds(ctx context.Context, db sqlx.QueryerContext) ([]string, error) {
-	rounds := count(l.Rounds, "more round")
+	rounds := screen.Count(l.Rounds, "more round")
 	totals, err := l.totalScaling(ctx, db)
 	if len(totals) == 0 {
 		totals = l.totalWrites()
@@ -123,10 +125,10 @@ func (l *Line) totalWrites() (totals []string) {
 		counts[what] += len(step.Rows)
 	}
 	for _, what := range order {
-		totals = append(totals, count(counts[what], what.kind)+" "+what.word)
+		totals = append(totals, screen.Count(counts[what], what.kind)+" "+what.word)
 	}
 	if totals == nil {
-		return []string{count(len(l.Rows), "update")}
+		return []string{screen.Count(len(l.Rows), "update")}
 	}
 	return totals
 }

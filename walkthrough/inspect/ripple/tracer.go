@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/screen"
 )
 
 // Tracer explains many rows. The rows of a rollout share long chains of causes, which [Because] and [DeletionAt]
@@ -39,7 +41,7 @@ func (t *Tracer) Load(ctx context.Context, ids []int64) error {
 		FROM wanted CROSS JOIN kv ON kv.id = wanted.id CROSS JOIN request AS q ON q.id = kv.request_id `+joined,
 		string(list))
 	if err != nil {
-		return fmt.Errorf("read the causes of %s: %w", count(len(ids), "row"), err)
+		return fmt.Errorf("read the causes of %s: %w", screen.Count(len(ids), "row"), err)
 	}
 	t.loaded = make(map[int64]tracedRow, len(rows))
 	for _, r := range rows {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/inspect/ripple"
 )
 
@@ -103,7 +104,7 @@ func (p *Page) picture(ctx context.Context, origin int64) (*picture, error) {
 	index := map[*ripple.Line]int{}
 	for i, l := range r.Lines {
 		if i == linesKept {
-			rest := ripple.Count(len(r.Lines)-i, "more line")
+			rest := screen.Count(len(r.Lines)-i, "more line")
 			out.Lines = append(out.Lines, summaryLine(r.Lines[0].Lane, rest+": see kuberow ripple --all", rest))
 		}
 		if i >= linesKept {

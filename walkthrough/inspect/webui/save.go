@@ -17,9 +17,9 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/prepared"
+	"kuberow/internal/base/screen"
 	"kuberow/tables"
 	"kuberow/walkthrough/inspect/redact"
-	"kuberow/walkthrough/inspect/ripple"
 )
 
 // A saved page is one file that plays without a server: the page, and the answers to all that it may ask about the command lines that are
@@ -221,7 +221,7 @@ func (p *Page) saveCommands(ctx context.Context, a *answers, whole *chunk) (ids 
 	case len(ids) == 0 && first > whole.First:
 		a.Omitted = append(a.Omitted, fmt.Sprintf("the history before revision %d", first))
 	case from > 0:
-		a.Omitted = append(a.Omitted, ripple.Count(from, "earlier command"))
+		a.Omitted = append(a.Omitted, screen.Count(from, "earlier command"))
 	}
 	return ids, nil
 }
@@ -272,7 +272,7 @@ func (a *answers) unsaved(ids []int64) []int64 {
 
 func (a *answers) noteUnsaved(ids []int64, noun string) {
 	if omitted := len(a.unsaved(ids)); omitted > 0 {
-		a.Omitted = append(a.Omitted, "the details of "+ripple.Count(omitted, noun))
+		a.Omitted = append(a.Omitted, "the details of "+screen.Count(omitted, noun))
 	}
 }
 
