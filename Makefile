@@ -11,7 +11,7 @@ BUILD_FLAGS = -trimpath $(if $(GCFLAGS),'-gcflags=$(GCFLAGS)')
 export GOFLAGS := $(filter-out $(BUILD_FLAGS),$(shell go env GOFLAGS)) $(BUILD_FLAGS)
 
 # The last release. The benchmarks compare with it, and the crossings upgrade from it.
-RELEASED = dc085d83
+RELEASED = c6a243f9
 # make lint checks the files that were added after this commit.
 LINT_BASELINE = f4636c9
 
