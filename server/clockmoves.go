@@ -129,7 +129,8 @@ func (c *clockMover) makeMoves(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		m.Gone, m.Ahead = m.Gone+seconds, m.Ahead+seconds
+		m.Gone += seconds
+		m.Ahead += seconds
 		if err := c.store.PutClockStep(ctx, m); err != nil {
 			return fmt.Errorf("move the clock: %w", err)
 		}
