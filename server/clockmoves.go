@@ -99,10 +99,10 @@ func (c *clockMover) settle(ctx context.Context, runner *controllers.Runner) (ne
 		}
 		revision := c.store.Revision()
 		limited, cancel := context.WithTimeout(ctx, requestPatience)
-		timedOut := simulator.AwaitRequests(limited) != nil // a request that hangs needs the clock to go on
+		timedOut := simulator.AwaitRequests(limited) != nil
 		cancel()
 		if !next.IsZero() && (timedOut || c.store.Revision() == revision) {
-			return next, nil
+			return next, nil //nolint:nilerr // A request that hangs needs the clock to go on.
 		}
 	}
 	if !c.restless {
