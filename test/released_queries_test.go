@@ -31,7 +31,7 @@ var (
 func TestReleasedQueriesCompile(t *testing.T) {
 	t.Parallel()
 	released := filepath.Join(t.TempDir(), "cluster.db")
-	unpack(t, "testdata/"+manualCommit+"/cluster.db.gz", released)
+	unpack(t, "testdata/"+manualCommit+"/pods/cluster.db.gz", released)
 	upgraded, remove, err := datadir.TemporaryUpgrade(t.Context(), released)
 	e2e.Must(t, err)
 	defer remove()
