@@ -181,7 +181,7 @@ func (o *gradeOptions) grading(c *cobra.Command, l *lab.Lab, submissions string)
 		g.Cache = lab.OpenCache(submissions)
 	}
 	if o.roster != "" {
-		if g.Gradebook, err = l.ReopenGradebook(o.roster, o.column, o.output, submissions, g.Cache); err != nil {
+		if g.Gradebook, err = l.OpenGradebook(o.roster, o.column, o.output, submissions, g.Cache); err != nil {
 			return g, err
 		}
 	}

@@ -21,12 +21,8 @@ type Gradebook struct {
 }
 
 // OpenGradebook reads a gradebook. An empty column is detected, and an empty output is a new file next to path.
-func (l *Lab) OpenGradebook(path, column, output string) (*Gradebook, error) {
-	return l.ReopenGradebook(path, column, output, "", nil)
-}
-
-// ReopenGradebook is [Lab.OpenGradebook], but may replace the copy that it wrote for the same lab, column and submissions.
-func (l *Lab) ReopenGradebook(path, column, output, submissions string, cache *Cache) (*Gradebook, error) {
+// With a cache, the output may replace the copy that was written for the same lab, column and submissions.
+func (l *Lab) OpenGradebook(path, column, output, submissions string, cache *Cache) (*Gradebook, error) {
 	files := ownFiles{cache, fmt.Sprintf("gradebook %q %q %q", l.Name, column, filepath.Clean(submissions))}
 	if info, err := os.Stat(path); err == nil && info.Size() > maxGradebookBytes {
 		return nil, fmt.Errorf("the gradebook %s is larger than %d MB", path, maxGradebookBytes>>20)

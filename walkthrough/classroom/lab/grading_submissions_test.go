@@ -124,7 +124,7 @@ func TestGradingSettings(t *testing.T) {
 func TestGradingReadsOnlyAUsableGradebook(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "grades.csv")
 	open := func() error {
-		_, err := new(Lab).OpenGradebook(path, "Score", "")
+		_, err := new(Lab).OpenGradebook(path, "Score", "", "", nil)
 		return err
 	}
 	expectText(t, "missing", open(), "grades.csv")

@@ -176,7 +176,7 @@ func TestGradingSettingsOfManifests(t *testing.T) {
 func TestGradebookListsWithheldScores(t *testing.T) {
 	roster := filepath.Join(t.TempDir(), "class.csv")
 	must(t, os.WriteFile(roster, []byte("username,score\nada-l,\nbob,\n"), 0o600))
-	book, err := mustOpen(t, manifestLab).OpenGradebook(roster, "", "")
+	book, err := mustOpen(t, manifestLab).OpenGradebook(roster, "", "", "", nil)
 	must(t, err)
 	var log strings.Builder
 	must(t, book.Fill(&Class{Handins: []Handin{
@@ -191,7 +191,7 @@ func TestRosterIdentifiesAClass(t *testing.T) {
 	l := twoObjects(t)
 	roster := filepath.Join(t.TempDir(), "class.csv")
 	must(t, os.WriteFile(roster, []byte("Login,Grade\nada,\napp,\n"), 0o600))
-	gradebook, err := l.OpenGradebook(roster, "", "")
+	gradebook, err := l.OpenGradebook(roster, "", "", "", nil)
 	must(t, err)
 	dir := writeRepositories(t, map[string]string{"ada": pageManifest, "app": loginManifest})
 	class, err := l.GradeWith(t.Context(), dir, Grading{Gradebook: gradebook, Timeout: 10 * time.Minute})

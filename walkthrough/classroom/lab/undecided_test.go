@@ -47,7 +47,7 @@ func TestUndecidedWorkHasNoNumber(t *testing.T) {
 
 	roster := filepath.Join(t.TempDir(), "class.csv")
 	must(t, os.WriteFile(roster, []byte("Login,Grade\nada,\nbo,\ncy,4\n"), 0o600))
-	book, err := labOf(t, "", "", "").OpenGradebook(roster, "", "")
+	book, err := labOf(t, "", "", "").OpenGradebook(roster, "", "", "", nil)
 	must(t, err)
 	must(t, book.Fill(class, &log))
 	expectText(t, "the gradebook", contents(t, book.output), "\nada,5\nbo,\ncy,4\n")
