@@ -173,7 +173,7 @@ func TestAFollowerForgetsLeasesThatAreOver(t *testing.T) {
 }
 
 func TestHistoryIsCompactedByItself(t *testing.T) {
-	const size = 1000
+	const size = 50_000
 	for name, o := range map[string]Options{"by revisions": {RetainRevisions: 50}, "by bytes": {RetainBytes: 50 * size}} {
 		t.Run(name, func(t *testing.T) {
 			s := storetest.Open(t)

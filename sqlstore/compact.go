@@ -38,7 +38,7 @@ func futureError(revision, newest int64) *Error {
 // Retention is how much history is kept. A tenth more is allowed to gather, so that compaction is seldom.
 type Retention struct {
 	Revisions int64 // without heartbeats, see below
-	Bytes     int64 // of values, heartbeats too: a megabyte written a thousand times is a gigabyte
+	Bytes     int64 // in the file, heartbeats too; see storedBytes
 }
 
 // retentionStep is how many revisions one snapshot looks at: while it lasts, no checkpoint can empty the WAL.
@@ -50,15 +50,21 @@ const retained = `NOT (key >= '/registry/leases/kube-node-lease/' AND key < '/re
 	AND NOT (key >= '/registry/minions/' AND key < '/registry/minions0' AND path GLOB '*/status')
 	AND key <> '/kuberow/clock'`
 
+// storedBytes estimates how much of the file a request takes: its values, its own row, its key in kv and in an index,
+// the numbers of both rows and their indexes, and the part of each page that stays empty because no row fits in it.
+const storedBytes = `(bytes + 3 * octet_length(key) + octet_length(user) + octet_length(agent) + octet_length(command)
+	+ octet_length(session) + octet_length(path) + 140 + min(bytes / 4, 900))`
+
 // weigh adds up the requests of the revisions above ?1 up to ?2.
-const weigh = `SELECT count(*) FILTER (WHERE ` + retained + `), coalesce(sum(bytes), 0)
+const weigh = `SELECT count(*) FILTER (WHERE ` + retained + `), coalesce(sum(` + storedBytes + `), 0)
 	FROM request WHERE revision > ?1 AND revision <= ?2`
 
 // firstBeyond goes down the same requests, and finds the first that makes more than ?3 revisions, and the first that
 // makes more than ?4 bytes. It takes several times as long as weigh.
 const firstBeyond = `
 	SELECT coalesce(max(revision) FILTER (WHERE revisions > ?3), 0), coalesce(max(revision) FILTER (WHERE bytes > ?4), 0)
-	FROM (SELECT revision, sum(bytes) OVER down AS bytes, count(*) FILTER (WHERE ` + retained + `) OVER down AS revisions
+	FROM (SELECT revision, sum(` + storedBytes + `) OVER down AS bytes,
+	             count(*) FILTER (WHERE ` + retained + `) OVER down AS revisions
 	      FROM request WHERE revision > ?1 AND revision <= ?2 WINDOW down AS (ORDER BY revision DESC))`
 
 // RetentionRevision is the revision to compact to so that about keep stays, 0 when there is nothing to do yet. What weigh does not count may
@@ -95,5 +101,6 @@ func (s *Store) RetentionRevision(ctx context.Context, keep Retention) (int64, e
 	if bytes <= mostBytes {
 		tooMuch = 0
 	}
-	return max(tooMany, tooMuch), nil
+	stale, err := s.staleHeartbeats(ctx, compact)
+	return max(tooMany, tooMuch, stale), err
 }

@@ -208,10 +208,10 @@ func TestRetentionDoesNotCountHeartbeats(t *testing.T) {
 
 func TestRetentionCountsBytes(t *testing.T) {
 	d := open(t)
-	for _, size := range []int{100, 1, 1, 1, 1, 3000, 3000, 3000, 1} { // revisions 2 to 10
+	for _, size := range []int{100, 1, 1, 1, 1, 300_000, 300_000, 300_000, 1} { // revisions 2 to 10
 		d.do(txn(put("a", strings.Repeat("x", size))))
 	}
-	for keep, want := range map[int64]int64{10_000: 0, 8_500: 0, 7_000: 7, 3_001: 8, 3_000: 9, 1: 9, 0: 10} {
+	for keep, want := range map[int64]int64{1_000_000: 0, 850_000: 0, 700_000: 7, 302_000: 8, 300_000: 9, 500: 9, 0: 10} {
 		got, err := d.RetentionRevision(t.Context(), sqlstore.Retention{Revisions: 100, Bytes: keep})
 		if err != nil || got != want {
 			t.Errorf("to keep %d bytes it is revision %d (%v), want %d", keep, got, err, want)

@@ -25,6 +25,28 @@ func (s *Store) OnlyHeartbeatsAfter(ctx context.Context, revision int64) (only b
 	return only, err
 }
 
+// A cluster keeps heartbeatsKept heartbeats in addition to those of the last hour, from which any watch can resume.
+// Without this limit, the heartbeats of an idle cluster would fill the whole allowance for history.
+const heartbeatsKept = 10_000
+
+// staleHeartbeats returns the revision to compact to so that heartbeatsKept remain, or 0 until a tenth more have
+// gathered.
+func (s *Store) staleHeartbeats(ctx context.Context, compact int64) (revision int64, err error) {
+	const query = `WITH old (revision) AS (
+			SELECT revision FROM request WHERE revision > ?1 AND ` + heartbeat + ` AND NOT ` + dbfile.IsLab + `
+				AND at < (SELECT at - 3600e9 FROM request WHERE revision = (SELECT max(revision) FROM request))
+			ORDER BY revision DESC)
+		SELECT iif(count(*) > ?2 + ?2 / 10, (SELECT revision FROM old ORDER BY revision DESC LIMIT 1 OFFSET ?2), 0)
+		FROM old`
+	if s.Revision()-compact <= heartbeatsKept {
+		return 0, nil
+	}
+	err = s.query(ctx, "count heartbeats", func(c *conn) error {
+		return c.get(query, []any{compact, int64(heartbeatsKept)}, &revision)
+	})
+	return revision, err
+}
+
 // oldestRevision is dbfile.OldestRevision for a compact_revision that may not be committed yet.
 func oldestRevision(c *conn, compact int64) (revision int64, err error) {
 	err = c.get(`SELECT coalesce((SELECT value + 0 FROM setting WHERE name = ?), ?)`,
@@ -34,8 +56,8 @@ func oldestRevision(c *conn, compact int64) (revision int64, err error) {
 
 // HistoryRevision returns the value of Compact.History that keeps about keep, not counting heartbeats at all.
 func (s *Store) HistoryRevision(ctx context.Context, keep Retention) (int64, error) {
-	const query = `SELECT revision, bytes FROM request WHERE revision > ? AND revision < ? AND NOT ` + heartbeat + `
-		ORDER BY revision DESC LIMIT ?`
+	const query = `SELECT revision, ` + storedBytes + ` FROM request
+		WHERE revision > ? AND revision < ? AND NOT ` + heartbeat + ` ORDER BY revision DESC LIMIT ?`
 	var oldest int64
 	err := s.query(ctx, "read retention", func(c *conn) (err error) {
 		oldest, err = oldestRevision(c, s.CompactRevision())

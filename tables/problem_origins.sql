@@ -13,7 +13,8 @@ SELECT w.key,
     AS inputs, -- its template, ConfigMaps and Secrets, as JSON that maps keys to paths
   born.revision AS created_revision, -- the revision that created the pod
   born.at - iif(failed.id IS NULL, 600e9, 0) AS earliest, -- the time of the first such write, in Unix nanoseconds
-  iif(born.revision > (SELECT compact_revision FROM store), coalesce(failed.mod_revision, born.revision), 0)
+  iif(born.revision > (SELECT coalesce((SELECT value + 0 FROM setting WHERE name = 'history-revision'), compact_revision)
+    FROM store), coalesce(failed.mod_revision, born.revision), 0)
     AS last_revision -- the revision of the last such write; 0 if the pod's history has been compacted
 FROM pod_workloads AS w CROSS JOIN live AS l ON l.key = w.key
   CROSS JOIN request AS born ON born.id = l.create_request_id

@@ -10,6 +10,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/api"
+	"kuberow/internal/base/dbfile"
 	"kuberow/sqlstore"
 )
 
@@ -32,8 +33,7 @@ func Compact(ctx context.Context, dir string, revision int64, out io.Writer) err
 	}
 	defer db.Close()
 	var isLab bool
-	err = db.GetContext(ctx, &isLab, `SELECT EXISTS (SELECT * FROM kv
-		WHERE key = '/registry/configmaps/kube-public/lab' AND value ->> '$.data.student' IS NOT NULL)`)
+	err = db.GetContext(ctx, &isLab, `SELECT `+dbfile.IsLab)
 	if err != nil {
 		return fmt.Errorf("check whether the cluster is a lab: %w", err)
 	}

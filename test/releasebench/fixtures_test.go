@@ -52,12 +52,37 @@ apps() { for i in $(seq $APPS); do echo "---
 done; }
 `
 
+// variedApps defines apps as above, with a ConfigMap and a Service for each. No two have the same settings, and some
+// have a probe, a volume, an init container or a second container.
+const variedApps = `set -e
+every() { [ $((i % $1)) != 0 ] || echo "$2"; }
+apps() { for i in $(seq $APPS); do echo "---
+{apiVersion: v1, kind: Secret, metadata: {name: app-$i}, stringData: {password: hunter-$i-$((i * 7919))}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: app-$i}, data: {
+  app.properties: \"$(seq -f "limit.$i.%g=$((i * 31))" -s '\n' $((i % 40 + 1)))\"}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: app-$i}, spec: {selector: {app: app-$i}, ports: [{port: 80}]}}
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: app-$i, labels: {tier: web}}, spec: {replicas: 10,
+  selector: {matchLabels: {app: app-$i}}, template: {metadata: {labels: {app: app-$i, team: team-$((i % 7))},
+    annotations: {example.com/checksum: '$(echo $i $1 | sha256sum | cut -c1-40)'}}, spec: {
+  $(every 3 "volumes: [{name: settings, configMap: {name: app-$i}}, {name: cache, emptyDir: {}}],")
+  $(every 7 "initContainers: [{name: prepare, image: busybox, command: [echo, app-$i]}],")
+  containers: [{name: web, image: '$1', envFrom: [{secretRef: {name: app-$i}}], resources: {requests: {cpu: $2}},
+    $(every 2 "readinessProbe: {httpGet: {port: 80}, periodSeconds: 600},")
+    $(every 3 "volumeMounts: [{name: settings, mountPath: /etc/app}],")
+    env: [$(seq -f "{name: OPTION_%g, value: v$((i * 13))}" -s , $((i % 6 + 1)))]},
+    $(every 5 "{name: cache, image: redis}")]}}}}"
+done; }
+`
+
 const exampleLab = `set -e; cp -R "$EXAMPLES/manifest-lab" lab
 `
 
 var (
-	// cluster has two problems, and about 22 revisions per pod. The file before has the revision before a rollout.
-	cluster = &fixture{name: "cluster", server: true, script: apps + `
+	// cluster has two problems, and about 33 revisions per pod. The file before has the revision before a rollout.
+	cluster = &fixture{name: "cluster", server: true, script: variedApps + `
 		roll() { apps $1 10m | kuberow kubectl apply -f -; kuberow kubectl rollout status deployment -l tier=web; }
 		kuberow kubectl run stray --image=nginx --overrides='{"spec": {"nodeSelector": {"disk": "tape"}}}'
 		kuberow kubectl run crash --image=busybox --restart=Never -- false

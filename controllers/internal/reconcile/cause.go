@@ -139,13 +139,13 @@ func (l *loop) attribute(v *storeView, keys []Key, out Outcome) error {
 func (l *loop) causeOf(v *storeView, w *Write) sqlstore.Cause {
 	c := cmp.Or(l.causes[w.Key], &candidates{})
 	cause := cmp.Or(w.Cause, v.causes[w.Key])
-	if narrowed := cmp.Or(l.triggered[w.because], c.significant); narrowed.Revision > v.compact {
+	if narrowed := cmp.Or(l.triggered[w.because], c.significant); narrowed.Revision > v.oldest {
 		cause = narrowed
 		if c.elapsed {
 			cause.Reason = c.latest.Reason
 		}
 	}
-	if c.tied || l.lostTrigger(w.because, v.compact) {
+	if c.tied || l.lostTrigger(w.because, v.oldest) {
 		cause = guess(cause)
 	}
 	cause.Reason = cmp.Or(w.Reason, cause.Reason)

@@ -88,7 +88,7 @@ func (l *loop) endDelays(v *storeView, k Key, c *candidates) {
 }
 
 func (l *loop) delayCause(v *storeView, k Key, d delay) sqlstore.Cause {
-	lost := d.cause.Revision <= v.compact || d.cause.Revision <= l.listedAt && d.cause.Inferred
+	lost := d.cause.Revision <= v.oldest || d.cause.Revision <= l.listedAt && d.cause.Inferred
 	if l.c.For.Empty() || !d.recurs() && !lost {
 		return d.cause
 	}

@@ -139,7 +139,7 @@ func (l *loop) testEdits(v *storeView, k Key, plan []*Write) {
 	}
 	// Only an edit of the key's own object is tested again in later steps.
 	c.edits = slices.DeleteFunc(c.edits, func(e edit) bool {
-		return e.object.Resource != l.c.For || e.cause.Revision <= v.compact
+		return e.object.Resource != l.c.For || e.cause.Revision <= v.oldest
 	})
 }
 

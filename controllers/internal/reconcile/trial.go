@@ -42,7 +42,8 @@ func IsTrial(v View) bool {
 func (t *trial) view(undone map[string]undoneRow) *storeView {
 	a := t.actual
 	v := &storeView{
-		tx: a.tx, rev: a.rev, compact: a.compact, now: a.now, runner: a.runner, causes: a.causes, known: a.known,
+		tx: a.tx, rev: a.rev, compact: a.compact, oldest: a.oldest,
+		now: a.now, runner: a.runner, causes: a.causes, known: a.known,
 		heartbeats: a.heartbeats, memo: map[string]reading{}, got: map[string]reading{}, undone: undone,
 	}
 	v.ctx = context.WithValue(a.ctx, storeViewKey{}, v)

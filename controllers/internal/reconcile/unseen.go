@@ -111,7 +111,7 @@ func LastSpecChange(view View, gr Resource, k Key) sqlstore.Cause {
 			WHERE kv.key = ? AND iif(json_valid(kv.value) AND json_valid(prev.value),
 				kv.value -> '$.spec' IS NOT prev.value -> '$.spec', 1)
 			ORDER BY kv.mod_revision DESC LIMIT 1)
-		WHERE known AND revision > ?`, res.Key(k.Namespace, k.Name), v.compact)
+		WHERE known AND revision > ?`, res.Key(k.Namespace, k.Name), v.oldest)
 }
 
 // LastChangeTo returns the newest write after which an object's JSON has a text that it lacked before, or no cause if
@@ -137,7 +137,7 @@ func lastWrite(view View, gr Resource, k Key, condition string, arguments ...any
 		SELECT q.revision, kv.id, q.origin
 		FROM kv CROSS JOIN request AS q ON q.id = kv.request_id LEFT JOIN kv AS prev ON prev.id = kv.prev_id
 		WHERE `+condition+` AND kv.key = ? AND kv.mod_revision > ? ORDER BY kv.mod_revision DESC LIMIT 1`,
-		append(arguments, res.Key(k.Namespace, k.Name), v.compact)...)
+		append(arguments, res.Key(k.Namespace, k.Name), v.oldest)...)
 }
 
 // LastRelease returns the newest removal under some key prefixes, if that object had been held by a finalizer.
@@ -161,7 +161,7 @@ func LastRelease(view View, prefixes ...string) (last sqlstore.Cause) {
 		FROM kv JOIN request AS q ON q.id = kv.request_id JOIN kv AS prev ON prev.id = kv.prev_id
 		WHERE kv.id = ? AND q.revision > ?
 			AND iif(json_valid(prev.value), prev.value ->> '$.metadata.deletionTimestamp' IS NOT NULL, 1)`,
-		last.ID, v.compact)
+		last.ID, v.oldest)
 }
 
 // CausedBy sets the cause of the writes that plan adds. With the zero Cause, they keep their default.

@@ -33,7 +33,8 @@ type storeView struct {
 	tx      *sqlx.Tx
 	endTurn func()
 	rev     int64
-	compact int64
+	compact int64 // every later change can be read
+	oldest  int64 // every later change but heartbeats can be a cause
 	now     time.Time
 	runner  *Runner
 	causes  map[Key]sqlstore.Cause
@@ -72,7 +73,7 @@ func (r *Runner) view(ctx context.Context, causes map[Key]sqlstore.Cause) (*stor
 	v.got = map[string]reading{}
 	v.endTurn = endTurn
 	v.ctx = context.WithValue(ctx, storeViewKey{}, v)
-	err = v.hot(getRevisions).QueryRow().Scan(&v.rev, &v.compact)
+	err = v.hot(getRevisions).QueryRow().Scan(&v.rev, &v.compact, &v.oldest)
 	if err == nil { // SQL shows a commit a moment before admission knows it, which would reject what the step plans
 		err = r.cfg.Store.Wait(ctx, v.rev-1)
 	}

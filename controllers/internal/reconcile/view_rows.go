@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"kuberow/internal/base/dbfile"
 	"kuberow/sqlstore"
 )
 
@@ -17,7 +18,7 @@ import (
 
 // What steps ask by the thousand.
 const (
-	getRevisions  = `SELECT current_revision, compact_revision FROM store`
+	getRevisions  = `SELECT current_revision, compact_revision, ` + dbfile.OldestRevision + ` FROM store`
 	getID         = `SELECT id FROM live WHERE key = ?`
 	listPositions = `SELECT key, id FROM live WHERE key >= ? AND key < ? ORDER BY key`
 	listLabelled  = `SELECT l.key, l.id FROM label s JOIN live l ON l.key = s.key

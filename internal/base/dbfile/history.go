@@ -13,3 +13,7 @@ const OldestRevision = `coalesce((SELECT value + 0 FROM setting WHERE name = 'hi
 
 // RealNodesSource is what a fork of a cluster with real nodes records as the source of its objects.
 const RealNodesSource = "a cluster with real nodes"
+
+// IsLab is an SQL expression that is true in a student's lab, whose grader needs every revision.
+const IsLab = `EXISTS (SELECT 1 FROM kv WHERE key = '/registry/configmaps/kube-public/lab'
+	AND iif(json_valid(value), value ->> '$.data.student' IS NOT NULL, 0))`

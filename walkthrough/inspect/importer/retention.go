@@ -13,7 +13,7 @@ import (
 // upkeepInterval is how often a recording renews its row, and so how much a kill adds to the next gap.
 const upkeepInterval = 10 * time.Second
 
-// withHeartbeats is the part of history in which heartbeats are kept, and which the API and the web UI reach.
+// withHeartbeats is the part of history in which heartbeats are kept, and which the API reaches.
 var withHeartbeats = sqlstore.Retention{Revisions: 100_000, Bytes: 256 << 20}
 
 // upkeep shows that the recording is alive, and applies Options.RetainFor.

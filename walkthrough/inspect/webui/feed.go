@@ -93,7 +93,11 @@ func (f *feed) run(ctx context.Context) error {
 				return err
 			}
 		}
-		rows, err := redacted(ripple.Since(ctx, f.store.Reader(), max(last, f.store.CompactRevision())))
+		first, err := firstRevision(ctx, f.store)
+		if err != nil {
+			return err
+		}
+		rows, err := redacted(ripple.Since(ctx, f.store.Reader(), max(last, first)))
 		if err != nil {
 			return fmt.Errorf("read what happened after revision %d: %w", last, err)
 		}
@@ -104,7 +108,7 @@ func (f *feed) run(ctx context.Context) error {
 			}
 		}
 		f.add(rows)
-		f.forget(f.store.CompactRevision())
+		f.forget(first)
 		select { // followers see twenty pictures a second, which is enough
 		case <-ctx.Done():
 			return ctx.Err()
@@ -221,7 +225,10 @@ func (p *Page) serveFeed(w http.ResponseWriter, req *http.Request) {
 		c, grown := p.feed.since(after, server)
 		if c != nil {
 			c.Asks = p.sql != nil
-			c.Compact = p.store.CompactRevision()
+			var err error
+			if c.Compact, err = firstRevision(req.Context(), p.store); err != nil {
+				return
+			}
 			text, err := json.Marshal(c)
 			if err != nil {
 				return

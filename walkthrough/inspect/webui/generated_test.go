@@ -118,11 +118,16 @@ func (h *historian) pick(choices ...string) string { return choices[h.random.Int
 // compact deletes the history before a revision.
 func compact(t *testing.T, store *sqlstore.Store, revision int64) {
 	t.Helper()
+	applyCompaction(t, store, &sqlstore.Compact{Revision: revision})
+}
+
+func applyCompaction(t *testing.T, store *sqlstore.Store, c *sqlstore.Compact) {
+	t.Helper()
 	tx, err := store.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	command := &sqlstore.Command{Compact: &sqlstore.Compact{Revision: revision}}
+	command := &sqlstore.Command{Compact: c}
 	if result := tx.Apply(tx.Applied()+1, command); result.Err != nil {
 		t.Error(result.Err)
 	}
@@ -133,4 +138,29 @@ func compact(t *testing.T, store *sqlstore.Store, revision int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// historyWithHeartbeats returns a generated history, followed by a Node's heartbeats and one more command.
+func historyWithHeartbeats(t *testing.T, thin bool) *sqlstore.Store {
+	store := generateHistory(t, 4, 60)
+	tx, err := store.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range 30 {
+		request := sqlstore.Request{At: 2e18, User: "system:node:idle", Verb: "patch", Path: "/nodes/idle/status"}
+		if i == 29 {
+			request = sqlstore.Request{At: 2e18, User: "admin", Agent: "kubectl", Command: "kubectl label"}
+		}
+		value := fmt.Appendf(nil, `{"kind":"Node","metadata":{"name":"idle","labels":{"beat":"%d"}}}`, i)
+		op := sqlstore.Op{Type: sqlstore.OpPut, Key: "/registry/minions/idle", Value: value}
+		tx.Apply(tx.Applied()+1, &sqlstore.Command{Request: request, Txn: &sqlstore.Txn{Then: []sqlstore.Op{op}}})
+	}
+	if err := tx.Commit(); err != nil {
+		t.Fatal(err)
+	}
+	if thin {
+		applyCompaction(t, store, &sqlstore.Compact{Revision: store.Revision(), History: new(int64(0))})
+	}
+	return store
 }

@@ -271,7 +271,10 @@ func (p *Page) answer(req *http.Request, f func(context.Context, *http.Request) 
 	turn.Lock()
 	defer turn.Unlock()
 	key, now := cacheKey(req), p.store.Revision()
-	compact := p.store.CompactRevision()
+	compact, err := firstRevision(req.Context(), p.store)
+	if err != nil {
+		return nil, err
+	}
 	diagnoses := p.diagnoser.runs.Load()
 	p.mu.Lock()
 	a, ok := p.answers[key]

@@ -34,8 +34,11 @@ type write struct {
 func newRewinder(ctx context.Context, from source, first, last int64) (*rewinder, error) {
 	r := &rewinder{source: from, current: map[string][]sqlstore.KV{}}
 	db := from.Reader()
-	err := sqlx.SelectContext(ctx, db, &r.writes, `SELECT key, mod_revision, prev_id FROM kv
-		WHERE mod_revision > ? AND mod_revision <= ? ORDER BY mod_revision DESC, sub DESC`, first, last)
+	// A row's prev_id can name a heartbeat that was deleted.
+	err := sqlx.SelectContext(ctx, db, &r.writes, `SELECT key, mod_revision, iif(prev_id = 0, 0, coalesce((
+			SELECT id FROM kv AS prev WHERE prev.key = kv.key AND prev.mod_revision < kv.mod_revision
+			ORDER BY prev.mod_revision DESC LIMIT 1), 0)) AS prev_id
+		FROM kv WHERE mod_revision > ? AND mod_revision <= ? ORDER BY mod_revision DESC, sub DESC`, first, last)
 	if err != nil {
 		return nil, fmt.Errorf("read the writes after revision %d: %w", first, err)
 	}

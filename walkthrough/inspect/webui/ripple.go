@@ -64,7 +64,11 @@ type grown struct {
 func (g *grown) read(ctx context.Context, store source, db sqlx.QueryerContext, origin int64) ([]ripple.Row, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if compact := store.CompactRevision(); origin != g.origin || compact != g.compact {
+	compact, err := firstRevision(ctx, store)
+	if err != nil {
+		return nil, err
+	}
+	if origin != g.origin || compact != g.compact {
 		g.origin, g.compact, g.rows = origin, compact, nil
 	}
 	last := int64(0)

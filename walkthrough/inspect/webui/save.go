@@ -216,7 +216,9 @@ func (p *Page) saveCommands(ctx context.Context, a *answers, whole *chunk) (ids 
 	a.Feed = &chunk{First: first, Marks: whole.Marks[first-whole.First:], Last: whole.Last, Whole: true}
 	a.Feed.Commands = whole.Commands[from:]
 	a.Feed.Imported = whole.Imported
-	a.Feed.Compact = p.store.CompactRevision()
+	if a.Feed.Compact, err = firstRevision(ctx, p.store); err != nil {
+		return nil, err
+	}
 	switch {
 	case len(ids) == 0 && first > whole.First:
 		a.Omitted = append(a.Omitted, fmt.Sprintf("the history before revision %d", first))

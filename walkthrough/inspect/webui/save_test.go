@@ -276,3 +276,19 @@ func BenchmarkSave(b *testing.B) {
 		}
 	}
 }
+
+// The reference is the same history with all its heartbeats.
+func TestTimelineOutlivesHeartbeats(t *testing.T) {
+	whole := newSaver(t, historyWithHeartbeats(t, false))
+	thinned := newSaver(t, historyWithHeartbeats(t, true))
+	if rows := thinned.numbers(`SELECT count(*) FROM kv WHERE key = '/registry/minions/idle'`); rows[0] > 5 {
+		t.Fatalf("%d heartbeats remain", rows[0])
+	}
+	a := thinned.save()
+	thinned.compare(a)
+	thinned.expectEqual("commands", a.Feed.Commands, whole.save().Feed.Commands)
+	for revision := 2; revision <= 60; revision++ {
+		const path = "/state?kind=pods&at=%d"
+		thinned.expectEqual(fmt.Sprint("revision ", revision), thinned.response(path, revision), whole.response(path, revision))
+	}
+}

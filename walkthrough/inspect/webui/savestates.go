@@ -41,7 +41,7 @@ func (p *Page) saveStates(ctx context.Context, a *answers, found findings) (err 
 	s := &stateSaver{page: p, answers: a, found: found, left: p.limits.start(), oldest: map[string]int64{}}
 	isUnsaved := func(t tables.Table) bool { return !slices.Contains(kindsSaved, t.Name) }
 	s.tables = slices.DeleteFunc(tables.All(), isUnsaved)
-	a.StatesFrom = max(a.Feed.First, p.store.CompactRevision()) // a command can outlive the states of its time
+	a.StatesFrom = max(a.Feed.First, a.Feed.Compact) // a command can outlive the states of its time
 	if s.history, err = newRewinder(ctx, p.store, a.StatesFrom, a.Feed.Last); err != nil {
 		return err
 	}

@@ -3,12 +3,13 @@ package webui
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"sync/atomic"
 	"time"
 
 	"github.com/jmoiron/sqlx"
 
+	"cmp"
+	"kuberow/internal/base/dbfile"
 	"kuberow/server/datadir"
 	"kuberow/sqlstore"
 )
@@ -18,7 +19,6 @@ type source interface {
 	Reader() *sqlx.DB
 	Path() string
 	Revision() int64
-	CompactRevision() int64
 	Wait(ctx context.Context, after int64) error
 	// keysAt returns the ID and key of each row below a prefix that was current at a revision, ordered by key.
 	// Revision 0 is the latest.
@@ -32,27 +32,38 @@ func (s storeSource) keysAt(ctx context.Context, prefix string, revision int64) 
 	query := sqlstore.Query{From: prefix, To: sqlstore.PrefixEnd(prefix), Revision: revision, KeysOnly: true}
 	page, err := s.Range(ctx, query)
 	if code := sqlstore.CodeOf(err); code == sqlstore.CodeCompacted || code == sqlstore.CodeFuture {
-		return nil, &problem{http.StatusGone, err.Error()}
+		return keysInHistory(ctx, s.Reader(), prefix, revision) // the timeline reaches further back than the API
 	}
 	return page.Rows, err
 }
 
 // fileSource reads a database that another process may be writing. Opening a Store would lock and change the file.
 type fileSource struct {
-	viewer            *datadir.Viewer
-	revision, compact atomic.Int64
-	clusterID         atomic.Int64
+	viewer    *datadir.Viewer
+	revision  atomic.Int64
+	clusterID atomic.Int64
 }
 
 // SQLite does not notify other processes of a commit.
 const pollInterval = 100 * time.Millisecond
 
-const selectRevisions = `SELECT current_revision, compact_revision FROM store`
+// timelineStart is the first revision that a page shows. Heartbeats before compact_revision are gone, but the other
+// history is not. The bound exists because the feed has a mark for every revision, even a missing one.
+const timelineStart = `max(` + dbfile.OldestRevision + `, compact_revision - 330000)`
 
-func (f *fileSource) Reader() *sqlx.DB       { return f.viewer.DB }
-func (f *fileSource) Path() string           { return f.viewer.Path }
-func (f *fileSource) Revision() int64        { return f.revision.Load() }
-func (f *fileSource) CompactRevision() int64 { return f.compact.Load() }
+const selectRevisions = `SELECT current_revision, ` + timelineStart + ` FROM store`
+
+// firstRevision returns timelineStart.
+func firstRevision(ctx context.Context, from source) (first int64, err error) {
+	if err := from.Reader().GetContext(ctx, &first, `SELECT `+timelineStart+` FROM store`); err != nil {
+		return 0, fmt.Errorf("read where history begins: %w", err)
+	}
+	return first, nil
+}
+
+func (f *fileSource) Reader() *sqlx.DB { return f.viewer.DB }
+func (f *fileSource) Path() string     { return f.viewer.Path }
+func (f *fileSource) Revision() int64  { return f.revision.Load() }
 
 func (f *fileSource) Wait(ctx context.Context, after int64) error {
 	for {
@@ -75,9 +86,9 @@ func (f *fileSource) refresh(ctx context.Context) error {
 	if err := f.viewer.Check(ctx); err != nil {
 		return err
 	}
-	var id, current, compact int64
-	row := f.Reader().QueryRowContext(ctx, `SELECT cluster_id, current_revision, compact_revision FROM store`)
-	if err := row.Scan(&id, &current, &compact); err != nil {
+	var id, current int64
+	row := f.Reader().QueryRowContext(ctx, `SELECT cluster_id, current_revision FROM store`)
+	if err := row.Scan(&id, &current); err != nil {
 		return fmt.Errorf("read %s: %w", f.Path(), err)
 	}
 	if before := f.clusterID.Swap(id); before != 0 && before != id {
@@ -87,19 +98,19 @@ func (f *fileSource) refresh(ctx context.Context) error {
 		return fmt.Errorf("%s went back to revision %d", f.Path(), current)
 	}
 	f.revision.Store(current)
-	f.compact.Store(compact)
 	return nil
 }
 
-func (f *fileSource) keysAt(ctx context.Context, prefix string, revision int64) (rows []sqlstore.KV, err error) {
-	if revision == 0 {
-		revision = f.Revision()
-	}
+func (f *fileSource) keysAt(ctx context.Context, prefix string, revision int64) ([]sqlstore.KV, error) {
+	return keysInHistory(ctx, f.Reader(), prefix, cmp.Or(revision, f.Revision()))
+}
+
+func keysInHistory(ctx context.Context, db *sqlx.DB, prefix string, revision int64) (rows []sqlstore.KV, err error) {
 	// With max, SQLite takes the other columns from the row that has the maximum.
 	const query = `SELECT id, kv.key FROM kv JOIN (
 			SELECT id, max(mod_revision) FROM kv WHERE key >= ? AND key < ? AND mod_revision <= ? GROUP BY key
 		) USING (id) WHERE version > 0 ORDER BY kv.key`
-	tx, err := f.Reader().BeginTxx(ctx, nil) // compaction must not come between the check and the query
+	tx, err := db.BeginTxx(ctx, nil) // compaction must not come between the check and the query
 	if err != nil {
 		return nil, err
 	}

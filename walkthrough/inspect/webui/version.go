@@ -30,7 +30,7 @@ func (p *Page) version(ctx context.Context, req *http.Request) (any, error) {
 	v := version{Asked: id}
 	var current, compact int64
 	err = p.store.Reader().QueryRowContext(ctx, `
-		SELECT current_revision, compact_revision, coalesce(asked.key, ?3), coalesce(asked.mod_revision, 0),
+		SELECT current_revision, `+timelineStart+`, coalesce(asked.key, ?3), coalesce(asked.mod_revision, 0),
 			coalesce((SELECT id FROM kv WHERE key = coalesce(asked.key, ?3) AND mod_revision <= ?1
 				ORDER BY mod_revision DESC), 0)
 		FROM store LEFT JOIN kv AS asked ON asked.id = ?2`, at, id, req.URL.Query().Get("key")).

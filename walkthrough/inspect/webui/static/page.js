@@ -293,7 +293,7 @@ function strip(at) {
   for (const s of scale) {
     const n = Math.max(1, Math.min(s.to - s.from, s.w / 3 | 0));
     for (let i = 0; i < n; i++) {
-      const bin = [...feed.marks.slice(s.from - feed.first + Math.floor(i * (s.to - s.from) / n), s.from - feed.first + Math.floor((i + 1) * (s.to - s.from) / n))].filter(m => m !== ' ').map(m => DIGITS.indexOf(m));
+      const bin = [...feed.marks.slice(s.from - feed.first + Math.floor(i * (s.to - s.from) / n), s.from - feed.first + Math.floor((i + 1) * (s.to - s.from) / n)).replaceAll(' ', '')].map(m => DIGITS.indexOf(m));
       if (!bin.length) continue;
       const yours = bin.some(m => m % 5 === 4), h = yours ? 36 : bin.reduce((sum, m) => sum + HEIGHTS[m % 5], 0) / bin.length;
       (ticks[yours ? 'you' : MARKS[bin[bin.length >> 1] / 5 | 0]] ||= []).push(`M${(s.x + (i + .5) * s.w / n).toFixed(1)} 44v${-h.toFixed(1)}`);
