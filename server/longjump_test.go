@@ -3,7 +3,6 @@ package server_test
 import (
 	"context"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -17,6 +16,7 @@ import (
 
 	"kuberow/api/simulate"
 	"kuberow/internal/base/dbfile"
+	"kuberow/internal/base/filelock"
 	"kuberow/server/datadir"
 )
 
@@ -103,9 +103,11 @@ func TestAJumpEndsWithItsCommand(t *testing.T) {
 	defer func() { _ = running.Stop() }()
 	db := sqlx.MustOpen("sqlite", dbfile.URI(filepath.Join(dir, "cluster.db"), "mode=rw&_pragma=busy_timeout(60000)"))
 	defer func() { _ = db.Close() }()
-	if err := os.WriteFile(filepath.Join(dir, ".clock-7.lock"), []byte("\n"), 0o600); err != nil { // as a kill leaves it
+	lock, err := filelock.Own(filepath.Join(dir, ".clock-7.lock"))
+	if err != nil {
 		t.Fatal(err)
 	}
+	_ = lock.Close() // as a kill would
 	db.MustExecContext(t.Context(), `INSERT INTO clock_step (id, seconds) VALUES (7, 1000000)`)
 	if err := datadir.ClockWithProgress(t.Context(), dir, time.Minute, io.Discard, func(time.Duration) {}); err != nil {
 		t.Fatal(err)

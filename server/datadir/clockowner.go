@@ -22,23 +22,16 @@ func moveFile(dir string, id int64) string {
 
 // ownMove does nothing on a file system without locks.
 func ownMove(dir string, id int64) (release func()) {
-	f, err := os.OpenFile(moveFile(dir, id), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
+	f, err := filelock.Own(moveFile(dir, id))
 	if err != nil {
 		return func() {}
 	}
-	if locked, _ := filelock.Try(f); locked {
-		_, _ = f.WriteString("\n") // the server ignores an empty file, which may not be locked yet
-	}
-	return func() {
-		_ = f.Truncate(0)
-		_ = f.Close()
-		_ = os.Remove(f.Name())
-	}
+	return func() { filelock.Disown(f) }
 }
 
 // EndAbandonedMove ends a move where it is if its command was killed, and reports whether it has.
 func EndAbandonedMove(ctx context.Context, dir string, id int64) (ended bool, err error) {
-	if !isAbandonedMove(moveFile(dir, id)) {
+	if !filelock.IsAbandoned(moveFile(dir, id)) {
 		return false, nil
 	}
 	db, err := sqlx.Open("sqlite", dbfile.URI(filepath.Join(dir, "cluster.db"), "mode=rw&_pragma=busy_timeout(10000)"))
@@ -50,21 +43,4 @@ func EndAbandonedMove(ctx context.Context, dir string, id int64) (ended bool, er
 		return false, fmt.Errorf("end the clock step of a killed command: %w", err)
 	}
 	return true, os.Remove(moveFile(dir, id))
-}
-
-func isAbandonedMove(path string) bool {
-	isMarked := func() bool {
-		info, err := os.Stat(path)
-		return err == nil && info.Size() > 0
-	}
-	if !isMarked() {
-		return false
-	}
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = f.Close() }()
-	locked, _ := filelock.Try(f)
-	return locked && isMarked() // its owner may have exited in between
 }

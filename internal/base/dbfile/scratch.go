@@ -17,11 +17,7 @@ type Scratch struct {
 	lock   *os.File
 }
 
-const (
-	scratchLock = "lock"
-	// scratchMark is written once the lock is held. It also shows that kuberow made the directory.
-	scratchMark = "kuberow removes this directory unless this file is locked\n"
-)
+const scratchLock = "lock"
 
 // NewScratch creates a directory whose name starts with prefix. The caller must call [Scratch.Remove].
 func NewScratch(parent, prefix string) (*Scratch, error) {
@@ -30,18 +26,15 @@ func NewScratch(parent, prefix string) (*Scratch, error) {
 		return nil, err
 	}
 	s := &Scratch{Dir: dir, prefix: prefix}
-	if s.lock, err = os.Create(filepath.Join(dir, scratchLock)); err != nil {
+	if s.lock, err = filelock.Own(filepath.Join(dir, scratchLock)); err != nil {
 		return nil, errors.Join(err, os.Remove(dir))
-	}
-	if locked, _ := filelock.Try(s.lock); locked { // without locks or room, the directory only outlasts a kill
-		_, _ = s.lock.WriteString(scratchMark)
 	}
 	return s, nil
 }
 
 // Remove deletes the directory.
 func (s *Scratch) Remove() {
-	_ = s.lock.Close() // nothing is buffered
+	_ = s.lock.Close() // it stays marked, in case the process is killed before the directory is gone
 	_ = os.RemoveAll(s.Dir)
 }
 
@@ -51,23 +44,9 @@ func (s *Scratch) RemoveAbandoned() {
 	entries, _ := os.ReadDir(parent) // what stays only takes room
 	for _, e := range entries {
 		dir := filepath.Join(parent, e.Name())
-		if e.IsDir() && strings.HasPrefix(e.Name(), s.prefix) && dir != s.Dir && isAbandoned(dir) {
+		isSibling := e.IsDir() && strings.HasPrefix(e.Name(), s.prefix) && dir != s.Dir
+		if isSibling && filelock.IsAbandoned(filepath.Join(dir, scratchLock)) {
 			_ = os.RemoveAll(dir)
 		}
 	}
-}
-
-func isAbandoned(dir string) bool {
-	lock, err := os.OpenFile(filepath.Join(dir, scratchLock), os.O_RDWR, 0)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = lock.Close() }()
-	mark := make([]byte, len(scratchMark)+1)
-	n, _ := lock.Read(mark)
-	if string(mark[:n]) != scratchMark {
-		return false
-	}
-	locked, _ := filelock.Try(lock)
-	return locked
 }
