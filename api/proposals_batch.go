@@ -45,6 +45,7 @@ func (b *batch) run(ctx context.Context, pending []int64) error {
 // read chooses the rows, and returns the first that a trigger has refused. It keeps no values, which may be large.
 func (b *batch) read(ctx context.Context, ids []int64) (refusal *sqlstore.Outcome, _ error) {
 	var accepted []int64
+	var refused *sqlstore.Proposal
 	var failedStatements []sqlstore.Outcome
 	for _, id := range ids {
 		p, pending, err := b.server.Store.Proposal(ctx, id)
@@ -58,9 +59,8 @@ func (b *batch) read(ctx context.Context, ids []int64) (refusal *sqlstore.Outcom
 			failedStatements = append(failedStatements, sqlstore.Outcome{ID: id, Refusal: p.Error})
 		default:
 			b.ids = append(b.ids, id)
-			if p.Error != "" && refusal == nil {
-				refusal = &sqlstore.Outcome{ID: id, Refusal: p.Error}
-				b.server.recordProposal(&p, "", errors.New(p.Error))
+			if p.Error != "" && refused == nil {
+				refused = &p
 			}
 		}
 	}
@@ -68,6 +68,10 @@ func (b *batch) read(ctx context.Context, ids []int64) (refusal *sqlstore.Outcom
 		b.ids = accepted
 		b.continued = true
 		return nil, nil
+	}
+	if refused != nil {
+		refusal = &sqlstore.Outcome{ID: refused.ID, Refusal: refused.Error}
+		b.server.recordProposal(refused, "", errors.New(refused.Error))
 	}
 	if len(failedStatements) > 0 {
 		return refusal, b.server.Store.FinishProposals(ctx, failedStatements...)

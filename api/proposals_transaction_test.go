@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/api/refusals"
 )
 
 // plainObjects has the constraints that the API server puts on the ConfigMaps of these tests.
@@ -147,5 +149,19 @@ func TestAWriteThatFailsAfterItsDryRunNamesWhatWasApplied(t *testing.T) {
 		`not applied, because proposal 2 was refused (configmaps "b" already exists)`
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestARefusalBehindAnInterruptedBatchIsRecordedOnce(t *testing.T) {
+	e := newEditor(t)
+	e.Refusals = refusals.New(e.Store, e.Logger)
+	e.db.MustExec(insertOf([3]string{"ConfigMap", `"name":"a"`}))
+	e.db.MustExec(`UPDATE proposal SET revision = 0;
+		INSERT INTO proposal (key, error) VALUES ('/registry/configmaps/default/b', 'its transaction failed')`)
+	if err := e.TakePendingProposals(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := e.query(`SELECT group_concat(name || ' ' || count) FROM refused_write`); got != "b 1" {
+		t.Errorf("recorded %q, want b once", got)
 	}
 }
