@@ -132,23 +132,6 @@ func hasAssertions(f *recording.File, name string) bool {
 	return err == nil && c.HasAssertions()
 }
 
-// allCases runs them one after the other.
-func (p *Replay) allCases(ctx context.Context, d *document) (same bool, err error) {
-	cases, err := d.findCases()
-	if err != nil {
-		return false, err
-	}
-	same = true
-	for _, name := range cases.Names {
-		passed, err := p.Case(ctx, cases, name)
-		if err != nil {
-			return false, err
-		}
-		same = same && passed
-	}
-	return same, nil
-}
-
 // title names the recording, or its case.
 func (d *document) title() string {
 	if d.cases == nil {

@@ -34,14 +34,15 @@ type Replay struct {
 	divergedPatience time.Duration
 }
 
-// File replays or updates a recording. If same is false without an error, it has printed the differences.
+// File replays or updates a recording for which [ReadCases] has found none. If same is false without an error, it has
+// printed the differences.
 func (p *Replay) File(ctx context.Context, path string) (same bool, err error) {
 	d, err := readDocument(path)
 	if err != nil {
 		return false, err
 	}
 	if len(d.file.CasePatterns) > 0 {
-		return p.allCases(ctx, d)
+		return false, fmt.Errorf("%s has gained cases since it was first read; run the command again", path)
 	}
 	return p.document(ctx, d)
 }

@@ -21,8 +21,7 @@ type session struct {
 	*Replay
 	document *document
 	file     *recording.File
-	earlier  int             // runs of this update
-	learned  *recording.File // from those runs; nil in the first
+	learned  *recording.File // from the earlier runs of this update; nil in the first
 
 	cluster *cluster
 	pacer   *pacer
@@ -50,7 +49,7 @@ const patienceOfStep = 5 * time.Minute
 
 // runOnce always returns a session. Its end is zero if no command ran.
 func (p *Replay) runOnce(ctx context.Context, d *document, learned *recording.File, earlier int) (s *session, err error) {
-	s = &session{Replay: p, document: d, file: d.file, learned: learned, earlier: earlier}
+	s = &session{Replay: p, document: d, file: d.file, learned: learned}
 	s.run = recording.NewRun(time.Now())
 	if s.cluster, err = p.connect(ctx, d); err != nil {
 		return s, err
