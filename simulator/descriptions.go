@@ -35,9 +35,10 @@ func (r *Runtime) storedDescriptions(ctx context.Context) (imagemodel.Descriptio
 	if r.config.Reader == nil || r.config.Graded {
 		return nil, nil
 	}
-	object, err := r.config.Reader.Get(ctx, corev1.Resource("configmaps"), RegistryNamespace, Registry)
+	object, err := r.config.Reader.Get(ctx, corev1.Resource("configmaps"),
+		imagemodel.ConfigMapNamespace, imagemodel.ConfigMapName)
 	if err != nil && !apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("read the ConfigMap %s: %w", Registry, err)
+		return nil, fmt.Errorf("read the ConfigMap %s: %w", imagemodel.ConfigMapName, err)
 	}
 	configMap, found := object.(*corev1.ConfigMap)
 	if !found || configMap == nil {
@@ -45,7 +46,7 @@ func (r *Runtime) storedDescriptions(ctx context.Context) (imagemodel.Descriptio
 	}
 	all, err := imagemodel.ParseDescriptions(configMap.Data[imagemodel.DescriptionsKey])
 	if err != nil {
-		return nil, fmt.Errorf("parse the ConfigMap %s: %w", Registry, err)
+		return nil, fmt.Errorf("parse the ConfigMap %s: %w", imagemodel.ConfigMapName, err)
 	}
 	return all, nil
 }

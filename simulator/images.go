@@ -27,12 +27,8 @@ import (
 //	an exercise that half the world has typed,
 //	or, unless pods are kept Ready, its likeness to a modelled image: ngnix, nginx:latests.
 
-// Registry is the ConfigMap whose key Missing has the images that do not exist, one on a line.
-const (
-	Registry          = imagemodel.ConfigMapName
-	RegistryNamespace = imagemodel.ConfigMapNamespace
-	Missing           = "missing"
-)
+// Missing is the key of imagemodel.ConfigMapName that has the images that do not exist, one on a line.
+const Missing = "missing"
 
 // typos are wrong on purpose where people learn: on kubernetes.io (Deployments; the tutorial on rolling updates), in the
 // exercises for the CKAD, and in upstream's own tests.
@@ -70,7 +66,8 @@ func (r *Runtime) missing(ctx context.Context, pod *corev1.Pod, image string) (b
 	}
 	said := pod.Annotations[simulate.MissingImage]
 	if r.config.Reader != nil {
-		o, err := r.config.Reader.Get(ctx, schema.GroupResource{Resource: "configmaps"}, RegistryNamespace, Registry)
+		o, err := r.config.Reader.Get(ctx, schema.GroupResource{Resource: "configmaps"},
+			imagemodel.ConfigMapNamespace, imagemodel.ConfigMapName)
 		if err != nil && !apierrors.IsNotFound(err) { // without it, all images exist
 			return false, fmt.Errorf("read the list of missing images: %w", err)
 		}

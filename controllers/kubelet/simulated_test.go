@@ -14,6 +14,7 @@ import (
 	"kuberow/api/simulate"
 	"kuberow/controllers"
 	"kuberow/controllers/kubelet"
+	"kuberow/internal/model/imagemodel"
 	"kuberow/simulator"
 )
 
@@ -121,7 +122,8 @@ func TestSimulatedCrashLoop(t *testing.T) {
 // An image that does not exist is told in the words of a real node, and tried again; once it exists the pod runs.
 func TestSimulatedMissingImage(t *testing.T) {
 	w := newSimulator(t)
-	w.put(configMaps, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: simulator.RegistryNamespace, Name: simulator.Registry},
+	registry := metav1.ObjectMeta{Namespace: imagemodel.ConfigMapNamespace, Name: imagemodel.ConfigMapName}
+	w.put(configMaps, &corev1.ConfigMap{ObjectMeta: registry,
 		Data: map[string]string{simulator.Missing: "nginx:1"}})
 	w.put(pods, newPod("m"))
 	w.settle("m")
@@ -149,7 +151,7 @@ func TestSimulatedMissingImage(t *testing.T) {
 	if d := cmp.Diff(want, w.events); d != "" {
 		t.Errorf("events (-want +got):\n%s", d)
 	}
-	w.drop(configMaps, simulator.RegistryNamespace, simulator.Registry)
+	w.drop(configMaps, imagemodel.ConfigMapNamespace, imagemodel.ConfigMapName)
 	w.pass("m", 10*time.Second)
 	if got := w.pod("m").Status.Phase; got != corev1.PodRunning {
 		t.Errorf("phase %s though the image exists now", got)
