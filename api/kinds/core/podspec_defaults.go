@@ -6,6 +6,7 @@ import (
 	"github.com/distribution/reference"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	resourcehelper "k8s.io/component-helpers/resource"
 )
 
@@ -100,7 +101,7 @@ func lacksProtocol(p *corev1.Pod) (lacks bool) {
 
 // eachHTTPGet visits the HTTP probes and hooks of all containers.
 func eachHTTPGet(s *corev1.PodSpec, visit func(*corev1.HTTPGetAction)) {
-	inContainer := func(c *corev1.Container) {
+	eachContainer(s, nil, func(c *corev1.Container, _ *field.Path) {
 		for _, p := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe, c.StartupProbe} {
 			if p != nil && p.HTTPGet != nil {
 				visit(p.HTTPGet)
@@ -113,15 +114,7 @@ func eachHTTPGet(s *corev1.PodSpec, visit func(*corev1.HTTPGetAction)) {
 				}
 			}
 		}
-	}
-	for _, list := range [][]corev1.Container{s.InitContainers, s.Containers} {
-		for i := range list {
-			inContainer(&list[i])
-		}
-	}
-	for i := range s.EphemeralContainers {
-		inContainer((*corev1.Container)(&s.EphemeralContainers[i].EphemeralContainerCommon))
-	}
+	})
 }
 
 func defaultRequests(r *corev1.ResourceRequirements) {
