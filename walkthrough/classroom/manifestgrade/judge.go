@@ -236,7 +236,7 @@ func (t *planTrial) visibleResults(l *Lab) []Result {
 // disagrees reports whether the trial has another result for a criterion.
 func (t *planTrial) disagrees(r Result) bool {
 	return !slices.ContainsFunc(t.results, func(own Result) bool {
-		return own.Criterion == r.Criterion && own.Passed == r.Passed
+		return own.Criterion == r.Criterion && own.Passed == r.Passed && own.Review == r.Review
 	})
 }
 

@@ -48,6 +48,8 @@ func (r *review) close() { _ = r.db.Close() } // nothing was written
 type failure struct {
 	steps     int  // those of the trial up to its first command that failed, or else before its commands
 	isCertain bool // the manifests do not state what it expects, whatever their programs do
+
+	review string // set if the only cause is a file that could not be read
 }
 
 // controlledKinds can be missing because a pod does not work, unless they have a manifest.

@@ -29,7 +29,7 @@ func (t *planTrial) judgeCriteria(ctx context.Context, l *Lab, d *play.Desk, hid
 		if err != nil {
 			return err
 		}
-		r := Result{Criterion: c.Name, Points: c.Points, Hint: c.Hint}
+		r := Result{Criterion: c.Name, Points: c.Points, Hint: c.Hint, Review: excerpt(t.failures[c.Name].review)}
 		r.Passed, r.Seen, r.Details = criteria.Combine(parts...)
 		t.results[i] = r
 	}
@@ -75,6 +75,9 @@ func (t *planTrial) observe(
 		return nil, err
 	}
 	f.isCertain = t.failsForCertain(outcomes)
+	if c.Run == nil || !parts[0].Failed {
+		f.review = criteria.Undecided(outcomes)
+	}
 	for _, outcome := range outcomes {
 		t.doubt = cmp.Or(t.doubt, outcome.Doubt)
 		parts = append(parts, t.observeObject(outcome))
@@ -89,7 +92,7 @@ var defaultedContainer = lazyregexp.New(`^Defaulted container .*(\n|$)`)
 func (t *planTrial) observeCommands(c criteria.Criterion, commands []StepResult) (criteria.Observation, int) {
 	var output string
 	for i, s := range commands {
-		output = defaultedContainer().ReplaceAllString(s.Output, "")
+		output = defaultedContainer().ReplaceAllString(s.uncut, "")
 		isLast := i == len(commands)-1
 		mustFail := isLast && (c.Fails || c.Blocked)
 		var problem string

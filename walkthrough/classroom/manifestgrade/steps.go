@@ -32,6 +32,7 @@ type StepResult struct {
 
 	run        string       // the command as lab.yaml has it
 	quoted     string       // Command, as one would type it
+	uncut      string       // Output without its limit, for a criterion
 	criterion  string       // the name of the one whose command it is
 	trace      trace.Result // of its last connection, if that and the command failed
 	closedPort uint16       // to which a policy dropped that connection, if nothing listens there
@@ -91,10 +92,10 @@ func typeStep(ctx context.Context, d *play.Desk, s Step, queries play.Names) (St
 	}
 	raw, status, err := d.Type(ctx, WithoutWaiting(words))
 	output := strings.TrimSuffix(raw, fmt.Sprintf("command terminated with exit code %d\n", status))
-	output = strings.TrimSpace(output[:min(len(output), maxStepOutput)])
 	return StepResult{
 		Name: s.Name, Command: strings.Join(words, " "), run: s.Run, quoted: shellword.Join(words),
-		Status: status, Output: output, RawOutput: raw[:min(len(raw), maxStepOutput)],
+		Status: status, uncut: strings.TrimSpace(output),
+		Output: strings.TrimSpace(output[:min(len(output), maxStepOutput)]), RawOutput: raw[:min(len(raw), maxStepOutput)],
 	}, err
 }
 

@@ -3,9 +3,7 @@ package criteria
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 
 	"kuberow/walkthrough/classroom/internal/manifests"
@@ -48,25 +46,37 @@ func (j judge) file(want *fileCondition) Outcome {
 	expression := j.named.replace(want.matches, true)
 	pattern, err := regexp.Compile("(?m)" + expression)
 	if err != nil {
-		return Outcome{Summary: "The pattern " + expression + " is invalid."}
+		return unknown("the pattern "+expression+" is invalid", "decide whether "+want.name+" has the expected text")
 	}
-	var others []string
-	for _, name := range slices.Concat(slices.Sorted(maps.Keys(j.files.Content)), j.files.Large) {
+	var others, unread []string
+	for _, name := range j.files.Names() {
 		if !manifests.Matches(want.name, name) {
 			continue
 		}
 		text, wasRead := j.files.Text(name)
-		if want.matches == "" || wasRead && pattern.Match(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))) {
+		switch {
+		case want.matches == "" || wasRead && pattern.Match(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))):
 			return Outcome{Passed: true, Summary: name}
+		case wasRead:
+			others = append(others, name)
+		default:
+			unread = append(unread, name)
 		}
-		if !wasRead {
-			name += " (too large to read)"
+	}
+	if unread = append(unread, j.files.MayHold(want.name)...); len(unread) > 0 {
+		question := "decide whether the work has a file " + want.name
+		if want.matches != "" {
+			question += " with a match for " + expression
 		}
-		others = append(others, name)
+		return unknown(unread[0]+" could not be read", question)
 	}
 	if others == nil {
 		return Outcome{Summary: "Your work has no file " + want.name + "."}
 	}
 	listed := strings.Join(others[:min(len(others), maxListed)], ", ")
 	return Outcome{Summary: fmt.Sprintf("There is no match for %s in %s.", expression, listed)}
+}
+
+func unknown(cause, question string) Outcome {
+	return Outcome{Summary: "The result is unknown, because " + cause + ".", review: cause + "; " + question}
 }

@@ -85,6 +85,9 @@ func (j judge) combination(c *Condition) ([]Outcome, error) {
 	}
 	var all []Outcome
 	for i, outcomes := range parts {
+		if Undecided(outcomes) != "" { // it may hold, whatever the others lack
+			return outcomes, nil
+		}
 		all = append(all, Outcome{Summary: fmt.Sprintf("Alternative %d of %d:", i+1, len(parts))})
 		all = append(all, outcomes...)
 	}

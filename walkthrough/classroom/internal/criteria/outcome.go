@@ -24,10 +24,23 @@ type Outcome struct {
 	// Doubt is set if the kind is unknown, or if the student's own CRD lacks an expected field.
 	// For a right answer, that is a mistake in the lab.
 	Doubt error
+
+	review string // what the teacher must decide, if the condition has neither passed nor failed
 }
 
 func passed(outcomes []Outcome) bool {
 	return !slices.ContainsFunc(outcomes, func(o Outcome) bool { return !o.Passed })
+}
+
+// Undecided returns what the teacher must decide, or "" if the outcomes passed or one of them failed for certain.
+func Undecided(outcomes []Outcome) (review string) {
+	for _, o := range outcomes {
+		if !o.Passed && o.review == "" {
+			return ""
+		}
+		review = cmp.Or(review, o.review)
+	}
+	return review
 }
 
 // maxListed is the most objects whose differences one condition lists.

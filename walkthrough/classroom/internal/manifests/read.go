@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -34,6 +35,26 @@ type Files struct {
 	Large   []string         // the other files that were not read
 
 	flat bool // they were uploaded one by one, without their folders
+}
+
+// Names returns the regular files in sorted order, including those that are too large to read.
+func (f Files) Names() []string {
+	names := slices.AppendSeq(slices.Clone(f.Large), maps.Keys(f.Content))
+	for name, err := range f.Unread {
+		if errors.Is(err, errFileSize) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// MayHold returns the unread entries that could be or contain a file for a pattern, such as a damaged archive.
+// A link counts only if it has such a name.
+func (f Files) MayHold(pattern string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(f.Unread)), func(name string) bool {
+		return errors.Is(f.Unread[name], errFileSize) || errors.Is(f.Unread[name], errLink) && !Matches(pattern, name)
+	})
 }
 
 // Text returns the content of a file, decoded as kubectl would.
