@@ -110,7 +110,7 @@ func (w *Workspace) begin(ctx context.Context, a *coursework.Assignment, c *engi
 func (w *Workspace) adopt(c *engine.Container) *Run {
 	r := &Run{Container: c, Assignment: w.state.Assignment}
 	r.ending.Store(int32(Interrupted))
-	r.open = func() bool { return w.student.Phase(r.Assignment) == classdb.Opened }
+	r.checkOpen = func() error { return w.checkOpen(r.Assignment) }
 	w.update(func() {
 		w.state.Container = c.Name
 		w.state.Run = r

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/workspace"
 )
 
@@ -28,18 +27,18 @@ func (w *Workspace) seize() (release func()) {
 // shown is the assignment that the student's page shows, or 0.
 func (w *Workspace) Restart(erase bool, shown int64) error {
 	defer w.seize()()
-	open := w.student.Phase(w.state.Assignment) == classdb.Opened
+	notOpen := w.checkOpen(w.state.Assignment)
 	inExam := w.course.Get(w.state.Assignment).Exam
 	switch {
 	case erase && shown != 0 && shown != w.state.Assignment:
 		return ErrOtherAssignment
-	case erase && !open:
-		return errClosed
+	case erase && notOpen != nil:
+		return notOpen
 	case erase && inExam:
 		return errors.New("an exam cannot be started over")
 	case erase:
 		return w.startOver()
-	case open && inExam:
+	case notOpen == nil && inExam:
 		// Returning to the last save would undo part of an exam's history.
 		if err := w.saveAttached(); err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"kuberow/walkthrough/classroom/hub/engine"
+	"kuberow/walkthrough/classroom/hub/internal/classdb"
 	"kuberow/walkthrough/classroom/hub/internal/problem"
 )
 
@@ -16,29 +17,45 @@ type Run struct {
 	Assignment int64
 
 	ending    atomic.Int32
-	confirmed string      // the announcement of the last confirmed submission; guarded by the workspace's life
-	open      func() bool // whether the student may still work on the assignment
-	leaving   atomic.Bool // its last save has begun, and may lack a file that is written now
-	retired   atomic.Bool // its last save is done, so a change would be lost
+	confirmed string       // the announcement of the last confirmed submission; guarded by the workspace's life
+	checkOpen func() error // whether the student may still work on the assignment
+	leaving   atomic.Bool  // its last save has begun, and may lack a file that is written now
+	retired   atomic.Bool  // its last save is done, so a change would be lost
 }
 
 // ErrOtherAssignment rejects a request from a page that shows an assignment which the student has left.
 var ErrOtherAssignment = problem.New(http.StatusConflict, "another assignment has been opened meanwhile")
 
 var (
-	errClosed   = problem.New(http.StatusConflict, "this assignment has closed")
-	errStopping = problem.New(http.StatusServiceUnavailable, "the container is stopping; try again")
+	errClosed    = problem.New(http.StatusConflict, "this assignment has closed")
+	errPostponed = problem.New(http.StatusConflict, "this assignment was postponed, and is not open yet")
+	errUnstarted = problem.New(http.StatusConflict, "you have not started this exam")
+	errStopping  = problem.New(http.StatusServiceUnavailable, "the container is stopping; try again")
 )
 
-func (r *Run) admit(method string) error {
-	switch {
-	case method == http.MethodGet:
-	case !r.open():
+// checkOpen returns why the student may not work on an assignment now.
+func (w *Workspace) checkOpen(id int64) error {
+	switch w.student.Phase(id) {
+	case classdb.Opened:
+		return nil
+	case classdb.Scheduled:
+		return errPostponed
+	case classdb.Unstarted:
+		return errUnstarted
+	default:
 		return errClosed
-	case r.retired.Load():
+	}
+}
+
+func (r *Run) admit(method string) error {
+	if method == http.MethodGet {
+		return nil
+	}
+	err := r.checkOpen()
+	if err == nil && r.retired.Load() {
 		return errStopping
 	}
-	return nil
+	return err
 }
 
 // Call refuses changes from the moment of the deadline, however long the container then waits for its collection.

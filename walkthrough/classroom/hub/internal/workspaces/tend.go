@@ -48,7 +48,7 @@ func (w *Workspace) maintain(r *Run) bool {
 	switch {
 	case idle:
 		_ = w.stop(PausedIdle)
-	case !r.open():
+	case r.checkOpen() != nil:
 		_ = w.stop(ClosedAssignment)
 	case unsaved:
 		ctx, cancel := operation()

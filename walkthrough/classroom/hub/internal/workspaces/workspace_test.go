@@ -93,3 +93,15 @@ func TestEveryPartUpdatesThePage(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalSaysWhyAnAssignmentIsNotOpen(t *testing.T) {
+	w := newWorkspace(t)
+	check(t, w.course.Configure(lessonID, classdb.SettingsForm{Opens: new("2099-01-01T09:00"), TimeZone: new("UTC")}))
+	if err := w.Restart(true, 0); !strings.Contains(fmt.Sprint(err), "was postponed") {
+		t.Errorf("before it opens: got %v", err)
+	}
+	check(t, w.course.SetOpen(lessonID, false))
+	if err := w.Restart(true, 0); !strings.Contains(fmt.Sprint(err), "has closed") {
+		t.Errorf("after it closes: got %v", err)
+	}
+}
