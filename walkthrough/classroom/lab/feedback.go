@@ -17,15 +17,38 @@ import (
 	"kuberow/walkthrough/classroom/internal/criteria"
 )
 
-// Hide keeps from the students' feedback the hidden criteria, and the rows of a query that their check omits.
+// hasTwoQueries reports whether the students' query is not the teacher's.
+func (l *Lab) hasTwoQueries() bool {
+	return l.files["grade.sql"] != nil && l.checkQuery() != nil && !bytes.Equal(l.checkQuery(), l.files["grade.sql"])
+}
+
+// learnPublicRows runs the students' check on one graded submission, because only its result shows which rows it has.
+func (l *Lab) learnPublicRows(c *Class, g Grading, check func(file string) ([]verdict, error)) error {
+	sample := c.sample()
+	if !g.forFeedback || !l.hasTwoQueries() || sample.Results == nil {
+		return nil
+	}
+	verdicts, err := check(sample.File)
+	if err != nil {
+		return fmt.Errorf("run check.sql: %w", err)
+	}
+	c.check = verdicts[0].Handin
+	return nil
+}
+
+// Hide keeps from the students' feedback the hidden criteria, and the rows of a query that their check does not return.
+// The class must come from [Lab.GradeWith]. If the check failed, no row is shown, and [Class.Err] reports that.
 func (l *Lab) Hide(c *Class) {
 	for _, r := range c.sample().Results {
 		i := slices.IndexFunc(l.criteria, func(c criteria.Criterion) bool { return c.Name == r.Criterion })
-		isPrivateRow := l.OffersCheck() && !bytes.Equal(l.checkQuery(), l.files["grade.sql"]) &&
-			!bytes.Contains(l.checkQuery(), []byte("'"+strings.ReplaceAll(r.Criterion, "'", "''")+"'"))
-		if i >= 0 && l.criteria[i].Hidden || i < 0 && isPrivateRow {
+		isChecked := slices.ContainsFunc(c.check.Results, func(row Result) bool { return row.Criterion == r.Criterion })
+		if i >= 0 && l.criteria[i].Hidden || i < 0 && l.hasTwoQueries() && !isChecked {
 			c.hidden = append(c.hidden, r.Criterion)
 		}
+	}
+	if c.check.Refused != "" {
+		c.feedbackErr = fmt.Errorf("the feedback omits every row of grade.sql, because check.sql failed for %s: %s",
+			plain(c.check.Student, 64), plain(c.check.Refused, 0))
 	}
 }
 

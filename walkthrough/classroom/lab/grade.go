@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -29,6 +30,8 @@ type Class struct {
 	doubtedImages []string
 	hidden        []string // the criteria that the student must not see until grades are published
 	onlyChecked   []Result // of the student's check, under titles that the grade lacks
+	check         Handin   // what check.sql returns for one submission
+	feedbackErr   error    // why Hide had to omit every row
 }
 
 // Students is what the teacher states about a folder of manifests.
@@ -52,16 +55,23 @@ type Grading struct {
 	Students    Students
 	Deadline    time.Time // for commits
 	LatePenalty float64   // in percent for each day
+
+	forFeedback bool // [Lab.Hide] may follow
 }
 
 // Grade grades the submissions in a file, folder or archive, each within a time limit.
 // It calls progress after each one. Use [Class.Err] to learn whether the checker worked.
 func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progress func(done, all int)) (*Class, error) {
-	return l.GradeWith(ctx, path, Grading{Timeout: each, Progress: progress, Students: likeliest})
+	return l.gradeClass(ctx, path, Grading{Timeout: each, Progress: progress, Students: likeliest})
 }
 
 // GradeWith is [Lab.Grade] with the teacher's choices. It checks the decisions first, and [Lab.Decide] applies them.
 func (l *Lab) GradeWith(ctx context.Context, path string, g Grading) (*Class, error) {
+	g.forFeedback = true
+	return l.gradeClass(ctx, path, g)
+}
+
+func (l *Lab) gradeClass(ctx context.Context, path string, g Grading) (*Class, error) {
 	if l.Manifests {
 		return l.gradeManifests(ctx, path, g)
 	}
@@ -91,7 +101,14 @@ func (l *Lab) GradeWith(ctx context.Context, path string, g Grading) (*Class, er
 	class.agree()
 	class.findCopies()
 	class.annotate(true)
-	return class, nil
+	return class, l.learnPublicRows(class, g, func(file string) ([]verdict, error) {
+		scratch, err := os.MkdirTemp(dir, "check-")
+		if err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(uploads, func(u upload) bool { return u.source == file })
+		return l.checker().gradeAll(ctx, scratch, uploads[i:i+1], Grading{Timeout: g.Timeout, Cache: g.Cache})
+	})
 }
 
 // gradeFile grades one submission, and fails if that gives no results.
@@ -117,7 +134,7 @@ func (c *Class) Err() error {
 		}
 	}
 	if reasons == nil {
-		return nil
+		return c.feedbackErr
 	}
 	return fmt.Errorf("could not grade %s: %s", plural(float64(len(reasons)), "submission"), plain(reasons[0], 0))
 }

@@ -92,7 +92,7 @@ func (l *Lab) GradeOne(ctx context.Context, path string, g Grading) (*Class, err
 
 func (l *Lab) gradeOne(ctx context.Context, path string, g Grading, own bool) (*Class, error) {
 	if !l.Manifests {
-		return l.GradeWith(ctx, path, g)
+		return l.gradeClass(ctx, path, g)
 	}
 	if _, err := os.Stat(archive.ExistingPart(path)); err != nil {
 		return nil, err
@@ -196,7 +196,10 @@ func (l *Lab) gradeTasks(ctx context.Context, tasks []manifestgrade.Task, g Grad
 	}
 	class.agree()
 	class.annotate(false)
-	return class, nil
+	return class, l.learnPublicRows(class, g, func(file string) ([]verdict, error) {
+		i := slices.IndexFunc(class.Handins, func(h Handin) bool { return h.File == file })
+		return l.checker().runManifestTasks(ctx, tasks[i:i+1], keys[i:i+1], Grading{Timeout: g.Timeout, Cache: g.Cache})
+	})
 }
 
 // prepare replaces a repository with a copy of the commit that counts, in dir, and identifies the files.
