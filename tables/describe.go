@@ -20,6 +20,7 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/internal/base/sqltoken"
 	"kuberow/sqlstore"
 )
 
@@ -180,12 +181,13 @@ func parseSelect(query string) *selection {
 		separated = false
 	}
 	for at := 0; at < len(query); {
-		token := nextToken(query[at:])
-		start := at
-		at += len(token)
+		token, rest := sqltoken.Cut(query[at:])
+		if token == "" {
+			break
+		}
+		at = len(query) - len(rest)
+		start := at - len(token)
 		switch c := token[0]; {
-		case c == ' ' || c == '\n':
-			continue
 		case strings.HasPrefix(token, "--"):
 			indent := start - strings.LastIndexByte(query[:start], '\n') - 1
 			if depth == 0 && len(columns) > 0 && indent > 2 {
@@ -221,12 +223,8 @@ func parseSelect(query string) *selection {
 
 // sourcesOf returns the names that follow FROM or JOIN, at any depth.
 func sourcesOf(query string) (names []string) {
-	for previous := ""; query != ""; {
-		token := nextToken(query)
-		query = query[len(token):]
-		if token == " " || token == "\n" {
-			continue
-		}
+	previous := ""
+	for _, token := range sqltoken.Code(query) {
 		if previous == "FROM" || previous == "JOIN" {
 			names = append(names, token)
 		}
@@ -236,23 +234,4 @@ func sourcesOf(query string) (names []string) {
 }
 
 // columnOf returns the name of a column that ends with the token.
-func columnOf(token string) string {
-	return strings.Trim(token[strings.LastIndexByte(token, '.')+1:], `"`)
-}
-
-// nextToken returns the comment, quoted text, qualified name or single character that begins the text.
-func nextToken(text string) string {
-	n := 1
-	switch c := text[0]; {
-	case strings.HasPrefix(text, "--"):
-		line, _, _ := strings.Cut(text, "\n")
-		return line
-	case c == '\'' || c == '"':
-		n += strings.IndexByte(text[1:], c) + 1
-	case isName(c):
-		for n < len(text) && isName(text[n]) {
-			n++
-		}
-	}
-	return text[:n]
-}
+func columnOf(token string) string { return strings.Trim(token, `"`) }

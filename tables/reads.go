@@ -7,6 +7,8 @@ package tables
 import (
 	"regexp"
 	"slices"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // maxQueries stops the analysis of a recursive common table expression.
@@ -30,7 +32,7 @@ type scope struct {
 func (s *scope) column(t term) (parts []*part, found bool) {
 	for ; s != nil && !found; s = s.outer {
 		for _, r := range s.relations {
-			held, has := r.columns[nameIn(t.text)]
+			held, has := r.columns[sqltoken.Name(t.text)]
 			if t.table == "" && has || t.table != "" && t.table == r.alias {
 				parts = append(parts, held...)
 				found = true
@@ -97,11 +99,11 @@ func (f *readFinder) with(clause []term, outer *scope) *scope {
 	}
 	s := &scope{outer: outer, tables: map[string][]term{}}
 	for _, table := range splitTerms(clause[1:], ",") {
-		if !clause[0].is("with") || len(table) < 3 || !table[1].is("as") || s.table(nameIn(table[0].text)) != nil {
+		if !clause[0].is("with") || len(table) < 3 || !table[1].is("as") || s.table(sqltoken.Name(table[0].text)) != nil {
 			f.unknown = true
 			break
 		}
-		s.tables[nameIn(table[0].text)] = table[len(table)-1].group
+		s.tables[sqltoken.Name(table[0].text)] = table[len(table)-1].group
 	}
 	return s
 }
@@ -153,7 +155,7 @@ func (f *readFinder) join(item []term, s *scope) {
 		f.unknown = true
 		return
 	}
-	r := relation{alias: nameIn(source[0].text)}
+	r := relation{alias: sqltoken.Name(source[0].text)}
 	switch {
 	case len(source) == 2 && source[0].is("json_each"):
 		r.columns = f.jsonEach(splitTerms(source[1].group, ","), s)
@@ -165,7 +167,7 @@ func (f *readFinder) join(item []term, s *scope) {
 		f.unknown = true
 	}
 	if len(alias) > 0 {
-		r.alias = nameIn(alias[1].text)
+		r.alias = sqltoken.Name(alias[1].text)
 	}
 	s.relations = append(s.relations, r)
 }
@@ -222,7 +224,7 @@ func (f *readFinder) value(terms []term, s *scope) []*part {
 	parts, found := s.column(first)
 	// The only column of o that the analysis knows is value. The ids of json_each are positions in the document.
 	if first.table != "" && !found || first.table == "o" && first.text != "value" ||
-		slices.Contains([]string{"id", "parent", "rowid", "oid", "_rowid_"}, nameIn(first.text)) {
+		slices.Contains([]string{"id", "parent", "rowid", "oid", "_rowid_"}, sqltoken.Name(first.text)) {
 		f.unknown = true
 	}
 	return parts

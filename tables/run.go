@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/jmoiron/sqlx"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // Run calls run, which executes one statement on conn and closes its rows. If SQLite misses a temporary view, Run
@@ -94,9 +96,7 @@ func inspected(statement string, args []any) (names []string) {
 	if !strings.Contains(lower, "table_info") && !strings.Contains(lower, "table_xinfo") {
 		return nil
 	}
-	for _, token := range tokens(statement) {
-		names = append(names, nameIn(token))
-	}
+	names = sqltoken.Names(statement)
 	for _, arg := range args {
 		if name, isText := arg.(string); isText {
 			names = append(names, strings.ToLower(name))
@@ -110,9 +110,9 @@ func inTemp(statement, view string) string {
 	text := []byte(statement)
 	previousAt := 0
 	previous := ""
-	for at, token := range tokens(statement) {
+	for at, token := range sqltoken.Words(statement) {
 		between := statement[previousAt+len(previous) : at]
-		if nameIn(previous) == "main" && strings.TrimSpace(between) == "." && nameIn(token) == view {
+		if sqltoken.Name(previous) == "main" && strings.TrimSpace(between) == "." && sqltoken.Name(token) == view {
 			copy(text[previousAt+strings.IndexAny(previous, "mM"):], "temp")
 		}
 		previousAt = at
@@ -124,8 +124,8 @@ func inTemp(statement, view string) string {
 // definesStored reports whether a statement creates a view or trigger without TEMP.
 func definesStored(statement string) bool {
 	var words []string
-	for _, token := range tokens(statement) {
-		words = append(words, nameIn(token))
+	for _, token := range sqltoken.Words(statement) {
+		words = append(words, sqltoken.Name(token))
 		if len(words) == 2 {
 			return words[0] == "create" && (words[1] == "view" || words[1] == "trigger")
 		}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // A mutator changes objects at random. It draws labels and strings from a view's SQL, so that it reaches the view's
@@ -28,7 +30,7 @@ func newMutator(seed uint64, sql string) mutator {
 	m := mutator{pathGenerator: pathGenerator{rand.New(rand.NewPCG(seed, 1))}}
 	sql += `'$.metadata.name' '$.metadata.creationTimestamp' ''`
 	labels := regexp.MustCompile(`"[^"]*"|\[|\w+`)
-	for _, token := range tokens(sql) {
+	for _, token := range sqltoken.Words(sql) {
 		switch text := strings.Trim(token, "'"); {
 		case text == token:
 		case strings.HasPrefix(text, "$."):

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // isTemporary reports whether one of a table's views stays out of the file.
@@ -64,8 +66,8 @@ func (s schema) neededByUser(views map[string]View) map[string]bool {
 	}
 	needed := map[string]bool{}
 	for ; len(readers) > 0; readers = readers[1:] {
-		for _, token := range tokens(readers[0]) {
-			name := nameIn(token)
+		for _, token := range sqltoken.Words(readers[0]) {
+			name := sqltoken.Name(token)
 			if v, exists := views[name]; exists && !needed[name] && !s.taken(name) {
 				needed[name] = true
 				readers = append(readers, v.SQL)
@@ -151,7 +153,7 @@ func (o schemaObject) customRow() (row View, exists bool) {
 	header := "CREATE VIEW " + quote(name) + " AS\n" + mark + "\n"
 	_, query, _ := strings.Cut(rest, "\n\n") // after the descriptions
 	if target, isAlias := strings.CutPrefix(query, "SELECT * FROM "); isAlias {
-		return View{name, header + "SELECT * FROM " + quote(nameIn(target)+"_row")}, true
+		return View{name, header + "SELECT * FROM " + quote(sqltoken.Name(target)+"_row")}, true
 	}
 	_, query, _ = strings.Cut(query, beforeRow)
 	end := strings.LastIndex(query, afterRow)

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // Conn is one connection, or a transaction. A temporary view exists only there, so a pool will not do for one.
@@ -62,9 +64,9 @@ func (t *Temporary) CreateFor(ctx context.Context, statement string) error {
 // namesIn returns the names in kuberow's own SQL, where a string is never a name.
 func namesIn(sql string) []string {
 	names := map[string]bool{}
-	for _, token := range tokens(sql) {
+	for _, token := range sqltoken.Words(sql) {
 		if token[0] != '\'' {
-			names[nameIn(token)] = true
+			names[sqltoken.Name(token)] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(names))

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // A term is a word in lower case, a quoted text, a punctuation character, or the terms in a pair of parentheses.
@@ -28,14 +30,13 @@ func parseTerms(sql string) []term {
 
 // parseGroup parses sql up to the first parenthesis that it did not open, and returns the text after that.
 func parseGroup(sql string) (terms []term, rest string) {
-	for sql != "" {
-		n, isToken := tokenLength(sql)
-		t := term{text: sql[:n]}
-		sql = sql[n:]
+	for {
+		var t term
+		t.text, sql = sqltoken.Cut(sql)
 		switch {
-		case !isToken && (n > 1 || strings.TrimSpace(t.text) == ""): // a comment or white space
+		case sqltoken.IsComment(t.text):
 			continue
-		case t.text == ")":
+		case t.text == ")" || t.text == "":
 			return terms, sql
 		case t.text == "(":
 			t.group, sql = parseGroup(sql)
@@ -43,12 +44,11 @@ func parseGroup(sql string) (terms []term, rest string) {
 			t.text = strings.ToLower(t.text)
 		}
 		if last := len(terms) - 1; last > 0 && terms[last].is(".") {
-			t.table = nameIn(terms[last-1].text)
+			t.table = sqltoken.Name(terms[last-1].text)
 			terms = terms[:last-1]
 		}
 		terms = append(terms, t)
 	}
-	return terms, ""
 }
 
 // cutTerms cuts terms before the first of the keywords, or at their end.
@@ -113,9 +113,9 @@ func matchTerms(pattern, terms []term) (args [][]term, ok bool) {
 func resultColumn(item []term) (name string, expression []term) {
 	switch n := len(item); {
 	case n > 2 && item[n-2].is("as"):
-		return nameIn(item[n-1].text), item[:n-2]
+		return sqltoken.Name(item[n-1].text), item[:n-2]
 	case n == 1 && !item[0].isString():
-		return nameIn(item[0].text), item
+		return sqltoken.Name(item[0].text), item
 	}
 	return "", item
 }

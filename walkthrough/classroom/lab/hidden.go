@@ -13,11 +13,11 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/sqltoken"
 	"kuberow/internal/base/textmask"
 	"kuberow/tables"
 	"kuberow/walkthrough/classroom/submission"
 	"kuberow/walkthrough/internal/gradeviews"
-	"kuberow/walkthrough/internal/sqlquery"
 )
 
 const hiddenReview = "the result may depend on a text in which a Secret's value is hidden"
@@ -81,10 +81,10 @@ func withViews(ctx context.Context, db *sqlx.DB, query string) ([]string, error)
 	for _, v := range views {
 		unread[v.Name] = v.SQL
 	}
-	tokens := sqlquery.Tokens(gradeviews.Prepend(query))
+	tokens := sqltoken.List(gradeviews.Prepend(query))
 	for i := 0; i < len(tokens); i++ {
 		name := strings.ToLower(strings.Trim(tokens[i], "\"`[]"))
-		tokens = append(tokens, sqlquery.Tokens(unread[name])...)
+		tokens = append(tokens, sqltoken.List(unread[name])...)
 		delete(unread, name)
 	}
 	return tokens, nil

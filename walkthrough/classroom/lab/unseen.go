@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/sqltoken"
 )
 
 // unseen maps tables and views that have rows in a running cluster to what a submission lacks for them.
@@ -26,15 +26,17 @@ var unseen = map[string]string{
 	"raft_status":         "Raft state",
 }
 
-// sqlToken matches strings and comments whole, so that a word inside one is not taken for a table.
-var sqlToken = lazyregexp.New(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/|\w+`)
-
 // unseenNotes explains why a query that works on the author's cluster may not work on a submission. A table is
 // reported even if no test failed, because a criterion that looks for the absence of a row would always pass.
 func (l *Lab) unseenNotes(failed bool) string {
 	var notes strings.Builder
 	for _, file := range []string{"grade.sql", "check.sql"} {
-		tokens := sqlToken().FindAllString(strings.ToLower(string(l.files[file])), -1)
+		tokens := sqltoken.List(strings.ToLower(string(l.files[file])))
+		for i, token := range tokens {
+			if token[0] != '\'' { // a word inside a string is no table
+				tokens[i] = sqltoken.Name(token)
+			}
+		}
 		slices.Sort(tokens)
 		tokens = slices.Compact(tokens)
 		for _, token := range tokens {

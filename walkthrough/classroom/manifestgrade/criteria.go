@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"kuberow/internal/base/lazyregexp"
+	"kuberow/internal/base/sqltoken"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/internal/cmdline"
-	"kuberow/walkthrough/internal/sqlquery"
 )
 
 var nameFilter = lazyregexp.New(`\bname (= '[^']*'|in \([^()]*\))`)
@@ -46,7 +46,7 @@ func (r *review) tokensOf(result Result) []string {
 	var part, previous string
 	var depth, partDepth int
 	inWith := true
-	for _, token := range sqlquery.Tokens(r.lab.Query) {
+	for _, token := range sqltoken.List(r.lab.Query) {
 		word := strings.ToLower(token)
 		isTitle := previous == "select" &&
 			slices.ContainsFunc(r.results, func(other Result) bool { return titleOf(other) == token })

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // Satisfies reports whether running c does what want does. It may print more.
@@ -55,10 +57,7 @@ func normalValues(flag, value string) []string {
 
 func cleanPath(path string) string { return filepath.ToSlash(filepath.Clean(path)) }
 
-var (
-	sqlToken       = regexp.MustCompile(`'[^']*'|\w+|[^\s;]`)
-	componentAffix = regexp.MustCompile(`^(kube|default)-|-controller$`)
-)
+var componentAffix = regexp.MustCompile(`^(kube|default)-|-controller$`)
 
 func (c Command) normalArgs(resource func(string) string) (args []string) {
 	for i, arg := range c.Args {
@@ -87,9 +86,9 @@ func (c Command) normalArgs(resource func(string) string) (args []string) {
 	return args
 }
 
-// sqlTokens ignores spacing, and case outside of strings.
+// sqlTokens ignores spacing, comments, semicolons, and case outside of strings.
 func sqlTokens(query string) []string {
-	tokens := sqlToken.FindAllString(query, -1)
+	tokens := slices.DeleteFunc(sqltoken.List(query), func(token string) bool { return token == ";" })
 	for i, token := range tokens {
 		if token[0] != '\'' {
 			tokens[i] = strings.ToLower(token)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"kuberow/internal/base/sqltoken"
 	"kuberow/walkthrough/internal/sqlquery"
 )
 
@@ -54,7 +55,7 @@ func Names() (names []string) {
 
 // Prepend returns a script that first creates the views that it mentions. A name that the script defines stays its own.
 func Prepend(script string) string {
-	words := sqlquery.Words(script)
+	words := sqltoken.Names(script)
 	create, _ := Scripts(words, definedIn(words))
 	return create + script
 }
@@ -70,7 +71,7 @@ func Scripts(wanted, taken []string) (create, drop string) {
 		if !needed[d.view] {
 			continue
 		}
-		for _, word := range sqlquery.Words(d.sql) {
+		for _, word := range sqltoken.Names(d.sql) {
 			needed[word] = true
 		}
 		create = d.sql + ";\n" + create

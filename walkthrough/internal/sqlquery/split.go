@@ -1,9 +1,10 @@
 package sqlquery
 
 import (
-	"iter"
 	"regexp"
 	"strings"
+
+	"kuberow/internal/base/sqltoken"
 )
 
 // Split returns the statements of a script, without their semicolons and the comments around them.
@@ -25,9 +26,10 @@ func split(script string) (statements []string, complete bool) {
 	var words []string // of the current statement
 	var start, end int
 	inComment := false
-	for at, token := range tokens(script) {
+	for token, rest := sqltoken.Cut(script); token != ""; token, rest = sqltoken.Cut(rest) {
+		at := len(script) - len(rest) - len(token)
 		switch {
-		case isComment(token):
+		case sqltoken.IsComment(token):
 			inComment = token[0] == '/' && !strings.HasSuffix(token[2:], "*/")
 		case token != ";" || inTrigger(words):
 			if len(words) == 0 {
@@ -57,13 +59,13 @@ func inTrigger(words []string) bool {
 func IsSelect(statement string) bool {
 	depth := 0
 	with := false
-	for _, token := range tokens(statement) {
+	for _, token := range sqltoken.Code(statement) {
 		switch word := strings.ToUpper(token); {
 		case word == "(":
 			depth++
 		case word == ")":
 			depth--
-		case depth > 0, isComment(token):
+		case depth > 0:
 		case word == "WITH":
 			with = true
 		case word == "SELECT", word == "VALUES":
@@ -73,64 +75,4 @@ func IsSelect(statement string) bool {
 		}
 	}
 	return false
-}
-
-// Tokens returns the tokens of a script as they are written, without comments.
-func Tokens(script string) (all []string) {
-	for _, token := range tokens(script) {
-		if !isComment(token) {
-			all = append(all, token)
-		}
-	}
-	return all
-}
-
-// Words returns the tokens of a script in lower case, without comments and without the quotes around names and texts.
-func Words(script string) (words []string) {
-	for _, token := range Tokens(script) {
-		words = append(words, strings.ToLower(strings.Trim(token, "'\"`[]")))
-	}
-	return words
-}
-
-func isComment(token string) bool {
-	return strings.HasPrefix(token, "--") || strings.HasPrefix(token, "/*")
-}
-
-// tokens yields the words, quoted texts, comments and punctuation of a script with their offsets.
-func tokens(script string) iter.Seq2[int, string] {
-	return func(yield func(int, string) bool) {
-		for rest := script; ; {
-			// SQLite treats a byte order mark between tokens as white space.
-			if rest = strings.TrimLeft(rest, " \t\n\v\f\r\ufeff"); rest == "" {
-				return
-			}
-			n := tokenLength(rest)
-			if !yield(len(script)-len(rest), rest[:n]) {
-				return
-			}
-			rest = rest[n:]
-		}
-	}
-}
-
-// delimiters enclose quoted texts and comments. A doubled quote is read as two adjacent texts.
-var delimiters = [][2]string{{"'", "'"}, {`"`, `"`}, {"`", "`"}, {"[", "]"}, {"--", "\n"}, {"/*", "*/"}}
-
-func tokenLength(text string) int {
-	for _, d := range delimiters {
-		if inside, ok := strings.CutPrefix(text, d[0]); ok {
-			_, after, _ := strings.Cut(inside, d[1])
-			return len(text) - len(after)
-		}
-	}
-	after := strings.TrimLeftFunc(text, isWordCharacter)
-	return max(1, len(text)-len(after))
-}
-
-// isWordCharacter reports whether SQLite allows r in a keyword or an unquoted name.
-func isWordCharacter(r rune) bool {
-	letter := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z'
-	digit := '0' <= r && r <= '9'
-	return letter || digit || r == '_' || r == '$' || r >= 0x80
 }
