@@ -67,32 +67,6 @@ func Fit(width int, texts ...string) string {
 	return Cut(texts[len(texts)-1], width)
 }
 
-// Wrap breaks a sentence between its words where it would be wider; each line begins with the indent.
-func Wrap(sentence, indent string, width int) string {
-	var b strings.Builder
-	column := 0
-	for _, word := range strings.Fields(sentence) {
-		if width > 0 {
-			word = Cut(word, max(width-utf8.RuneCountInString(indent), 1))
-		}
-		n := utf8.RuneCountInString(word)
-		switch {
-		case column == 0:
-			b.WriteString(indent)
-			column = utf8.RuneCountInString(indent)
-		case width > 0 && column+1+n > width:
-			b.WriteString("\n" + indent)
-			column = utf8.RuneCountInString(indent)
-		default:
-			b.WriteByte(' ')
-			column++
-		}
-		b.WriteString(word)
-		column += n
-	}
-	return b.String()
-}
-
 // Plain shows what is no text as Go writes it: \x1b. So are characters that turn the direction of what follows.
 func Plain(s string) string {
 	s = strings.ToValidUTF8(s, "\uFFFD")

@@ -143,7 +143,7 @@ func wantText(t *testing.T, text string, parts ...string) {
 		}
 	}
 	for line := range strings.SplitSeq(text, "\n") {
-		if cells(line) > maxWidth {
+		if screen.Columns(line) > maxWidth {
 			t.Errorf("line is too wide: %s", line)
 		}
 	}

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/width"
-
 	"kuberow/internal/base/screen"
 )
 
@@ -51,7 +49,7 @@ func (d *drill) review(on screen.Screen, changes []change) string {
 		left = append(left, make([]string, rows)...)
 		right = append(right, make([]string, rows)...)
 		for row := range rows {
-			padding := strings.Repeat(" ", columns-cells(left[row]))
+			padding := strings.Repeat(" ", columns-screen.Columns(left[row]))
 			line := on.Paint(screen.Missing, left[row]) + padding + divider + on.Paint(screen.Good, right[row])
 			b.WriteString(strings.TrimRight(line, " ") + "\n")
 		}
@@ -172,33 +170,6 @@ func describeField(name string, c change) string {
 }
 
 // wrap escapes a line, and breaks it after a space, dot or slash if possible. Unlike [screen.Wrap], it cuts nothing.
-func wrap(line string, columns int) (lines []string) {
-	const indent = "      "
-	for line = screen.Plain(line); cells(line) > columns; {
-		end := 0
-		for i := range line {
-			if cells(line[:i]) <= columns {
-				end = i
-			}
-		}
-		if space := strings.LastIndexByte(line[:end+1], ' '); space > len(indent) {
-			end = space
-		} else if dot := strings.LastIndexAny(line[:end], "./"); dot > len(indent) {
-			end = dot + 1
-		}
-		lines = append(lines, line[:end])
-		line = indent + strings.TrimLeft(line[end:], " ")
-	}
-	return append(lines, line)
-}
-
-// cells returns the number of terminal columns that text occupies.
-func cells(text string) (n int) {
-	for _, r := range text {
-		n++
-		if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
-			n++
-		}
-	}
-	return n
+func wrap(line string, columns int) []string {
+	return screen.Fold(screen.Plain(line), "      ", "./", columns)
 }

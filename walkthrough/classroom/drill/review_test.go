@@ -28,7 +28,7 @@ func TestReviewFitsAnyValue(t *testing.T) {
 			review := d.review(screen.Screen{Width: columns}, changes)
 			wantText(t, review, "rev 7")
 			for line := range strings.SplitSeq(review, "\n") {
-				if cells(line) > columns || strings.ContainsAny(line, "\x1b\f") {
+				if screen.Columns(line) > columns || strings.ContainsAny(line, "\x1b\f") {
 					t.Errorf("at %d columns: %q", columns, line)
 				}
 			}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	"kuberow/internal/base/screen"
@@ -62,14 +61,6 @@ func showWhitespace(text string) string {
 
 // wrapWhole is [screen.Wrap], but continues a long word on the next line, because its end may be the mistake.
 func wrapWhole(text string, indent, width int) string {
-	if width > indent {
-		var parts []string
-		for word := range strings.FieldsSeq(text) {
-			for part := range slices.Chunk([]rune(word), width-indent) {
-				parts = append(parts, string(part))
-			}
-		}
-		text = strings.Join(parts, " ")
-	}
-	return screen.Wrap(text, strings.Repeat(" ", indent), width)
+	margin := strings.Repeat(" ", indent)
+	return strings.Join(screen.Fold(margin+strings.Join(strings.Fields(text), " "), margin, "", width), "\n")
 }
