@@ -41,7 +41,8 @@ func findUnfinished(home string, o Options) (Options, bool) {
 	dirs := play.ClosedAttempts(home)
 	slices.SortFunc(dirs, func(a, b string) int { return lastRan(b).Compare(lastRan(a)) })
 	for _, dir := range dirs {
-		saved, err := readSaved(dir)
+		var saved savedDrill
+		err := savedFile.Read(dir, &saved)
 		anyDrill := o.Seed == "" && o.Faults == 0
 		sameDrill := o.Faults == saved.Faults && (o.Seed == "" || o.Seed == saved.Seed)
 		switch {

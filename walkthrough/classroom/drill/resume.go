@@ -2,14 +2,12 @@ package drill
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"time"
 
-	"kuberow/internal/base/atomicfile"
+	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/inspect/ripple"
 )
 
@@ -41,7 +39,7 @@ type savedChange struct {
 	By     write
 }
 
-func (o Options) savedFile() string { return filepath.Join(o.Dir, ".kuberow", "drill.json") }
+const savedFile play.StateFile = "drill.json"
 
 // save needs s.mu.
 func (s *session) save() error {
@@ -61,20 +59,7 @@ func (s *session) save() error {
 		}
 		saved.Incidents = append(saved.Incidents, one)
 	}
-	text, _ := json.Marshal(saved) // every field can be encoded
-	return atomicfile.Write(s.options.savedFile(), text, atomicfile.Options{})
-}
-
-func readSaved(dir string) (saved savedDrill, err error) {
-	file := Options{Dir: dir}.savedFile()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return saved, err
-	}
-	if err := json.Unmarshal(text, &saved); err != nil {
-		return saved, fmt.Errorf("read %s: %w", file, err)
-	}
-	return saved, nil
+	return savedFile.Write(s.options.Dir, saved)
 }
 
 // lastRan returns about when the cluster in dir stopped, even if it was killed. It returns zero if there is none.
@@ -91,9 +76,10 @@ func resume(ctx context.Context, o Options, faults []fault) (*session, error) {
 	if o.Dir == "" {
 		return nil, nil
 	}
-	saved, err := readSaved(o.Dir)
+	var saved savedDrill
+	err := savedFile.Read(o.Dir, &saved)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, os.RemoveAll(filepath.Dir(o.savedFile()))
+		return nil, os.RemoveAll(filepath.Dir(savedFile.Path(o.Dir)))
 	}
 	if err != nil {
 		return nil, err

@@ -1,11 +1,6 @@
 package lesson
 
-import (
-	"encoding/json"
-	"fmt"
-
-	"kuberow/internal/base/atomicfile"
-)
+import "fmt"
 
 // Checksum returns a hash of the lesson's files, prose included.
 func (l *Lesson) Checksum() string { return l.checksum }
@@ -18,11 +13,7 @@ func (l *Lesson) AdoptAttempts(checksum string) error {
 			continue
 		}
 		s.Identity = l.identity
-		text, err := json.Marshal(s)
-		if err == nil {
-			err = atomicfile.Write(attemptFile(s.dir), text, atomicfile.Options{})
-		}
-		if err != nil {
+		if err := attemptFile.Write(s.dir, s); err != nil {
 			return fmt.Errorf("update the saved attempt: %w", err)
 		}
 	}

@@ -3,15 +3,12 @@ package lesson
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
-	"kuberow/internal/base/atomicfile"
 	"kuberow/internal/base/screen"
 	"kuberow/walkthrough/classroom/play"
 )
@@ -43,7 +40,7 @@ type savedAttempt struct {
 	Reached       int   `json:"reached,omitempty"`
 }
 
-func attemptFile(dir string) string { return filepath.Join(dir, clusterDir, "attempt.json") }
+const attemptFile play.StateFile = "attempt.json"
 
 // attemptsDir returns the parent directory of all attempts, or "" if it cannot be created.
 func attemptsDir() string {
@@ -69,20 +66,13 @@ func (a *Attempt) state() savedAttempt {
 	return s
 }
 
-func (a *Attempt) save() error {
-	text, err := json.Marshal(a.state())
-	if err != nil {
-		return err
-	}
-	return atomicfile.Write(attemptFile(a.Desk.Dir()), text, atomicfile.Options{})
-}
+func (a *Attempt) save() error { return attemptFile.Write(a.Desk.Dir(), a.state()) }
 
 // savedAttempts returns the readable attempts that no other terminal has open, the most recent first.
 func savedAttempts(home string) (all []savedAttempt) {
 	for _, dir := range play.ClosedAttempts(home) {
 		s := savedAttempt{dir: dir}
-		text, err := os.ReadFile(attemptFile(s.dir))
-		if err == nil && json.Unmarshal(text, &s) == nil {
+		if attemptFile.Read(dir, &s) == nil {
 			all = append(all, s)
 		}
 	}

@@ -4,12 +4,14 @@ package play
 // directory. Each has a cluster in .kuberow, which Open resumes, and may have the student's own files.
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 
+	"kuberow/internal/base/atomicfile"
 	"kuberow/server/datadir"
 )
 
@@ -81,6 +83,33 @@ func ClosedAttempts(home string) (dirs []string) {
 		fmt.Fprintln(os.Stderr, "kuberow: warning: saved work cannot be resumed:", err)
 	}
 	return dirs
+}
+
+// A StateFile is the name of a JSON file in an attempt's data directory, which has what its cluster does not record.
+type StateFile string
+
+// Path returns where the attempt in dir has the file.
+func (f StateFile) Path(dir string) string { return filepath.Join(dir, dataDir, string(f)) }
+
+// Write replaces the file atomically, so that an attempt can be resumed however its process exited.
+func (f StateFile) Write(dir string, state any) error {
+	text, err := json.Marshal(state)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(f.Path(dir), text, atomicfile.Options{})
+}
+
+// Read returns an error that wraps [fs.ErrNotExist] if the attempt was never saved.
+func (f StateFile) Read(dir string, state any) error {
+	text, err := os.ReadFile(f.Path(dir))
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(text, state); err != nil {
+		return fmt.Errorf("read %s: %w", f.Path(dir), err)
+	}
+	return nil
 }
 
 // DiscardAttempt removes a stopped cluster. If the student has put files beside it, they stay, and their place is printed.

@@ -2,14 +2,12 @@ package scenario
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 
-	"kuberow/internal/base/atomicfile"
 	"kuberow/walkthrough/classroom/play"
 	"kuberow/walkthrough/classroom/scenario/format"
 )
@@ -17,15 +15,9 @@ import (
 // An attempt is kept in the user's configuration directory until it is reset. The student's files are in its cluster,
 // so an attempt at an earlier version of the scenario is kept too.
 
-const (
-	clusterDir   = ".kuberow"
-	positionFile = "scenario.json"
-)
+const positionFile play.StateFile = "scenario.json"
 
-func (a *attempt) save() error {
-	text, _ := json.Marshal(a.position) // every field can be encoded
-	return atomicfile.Write(filepath.Join(a.desk.Dir(), clusterDir, positionFile), text, atomicfile.Options{})
-}
+func (a *attempt) save() error { return positionFile.Write(a.desk.Dir(), a.position) }
 
 // resume returns nil if there is no attempt at this version of the scenario, or if reset has discarded it.
 func resume(ctx context.Context, s *format.Scenario, home string, reset bool) (*attempt, error) {
@@ -84,17 +76,12 @@ func adoptMoved(s *format.Scenario, home string) error {
 }
 
 func readPosition(s *format.Scenario, dir string) (p position, err error) {
-	file := filepath.Join(dir, clusterDir, positionFile)
-	text, err := os.ReadFile(file)
-	if err != nil {
+	if err := positionFile.Read(dir, &p); err != nil {
 		return p, err
-	}
-	if err := json.Unmarshal(text, &p); err != nil {
-		return p, fmt.Errorf("read %s: %w", file, err)
 	}
 	pastTheEnd := p.Identity == s.Identity() && p.Page >= len(s.Pages)
 	if p.Page < 0 || pastTheEnd || p.Results == nil || p.Hints == nil {
-		return p, fmt.Errorf("%s is damaged", file)
+		return p, fmt.Errorf("%s is damaged", positionFile.Path(dir))
 	}
 	for _, script := range p.Running {
 		p.Doubts = append(p.Doubts, script+" was interrupted when you left; to start over, run kuberow lesson reset")
