@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/width"
+	eastasian "golang.org/x/text/width"
 )
 
 // Wrap fills lines of a width with the words of a sentence, and begins each with the indent. It shortens a word that
@@ -70,8 +70,10 @@ func columnsOfRune(r rune) int {
 	if r < utf8.RuneSelf {
 		return 1
 	}
-	if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
+	switch eastasian.LookupRune(r).Kind() {
+	case eastasian.EastAsianWide, eastasian.EastAsianFullwidth:
 		return 2
+	default:
+		return 1
 	}
-	return 1
 }

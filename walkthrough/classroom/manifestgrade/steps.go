@@ -95,7 +95,8 @@ func typeStep(ctx context.Context, d *play.Desk, s Step, queries play.Names) (St
 	return StepResult{
 		Name: s.Name, Command: strings.Join(words, " "), run: s.Run, quoted: shellword.Join(words),
 		Status: status, uncut: strings.TrimSpace(output),
-		Output: strings.TrimSpace(output[:min(len(output), maxStepOutput)]), RawOutput: raw[:min(len(raw), maxStepOutput)],
+		Output:    strings.TrimSpace(output[:min(len(output), maxStepOutput)]),
+		RawOutput: raw[:min(len(raw), maxStepOutput)],
 	}, err
 }
 
