@@ -25,7 +25,9 @@ func BenchmarkRoster(b *testing.B) {
 		for name, class := range map[string][]classdb.Member{"names": named, "nicknames": nicknamed} {
 			b.Run(fmt.Sprint("import-", name, "/", size), func(b *testing.B) {
 				for b.Loop() {
-					people, err := lms.ReadRoster(file, "")
+					roster, err := lms.OpenRoster(file, "", nil)
+					check(b, err)
+					people, err := roster.People()
 					check(b, err)
 					conflicts, _ := findConflicts(people, class)
 					plan, err := planImport(people, make([]string, size), class)

@@ -100,7 +100,7 @@ func Check(ctx context.Context, dir string, settled func(context.Context, int64)
 	if err != nil {
 		return nil, err
 	}
-	class, err := l.checker().Grade(ctx, file, time.Minute, func(int, int) {})
+	class, err := l.checker().Grade(ctx, file, time.Minute)
 	if err != nil {
 		return nil, err
 	}

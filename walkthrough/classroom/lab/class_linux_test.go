@@ -25,7 +25,7 @@ func BenchmarkClass(b *testing.B) {
 	b.ResetTimer()
 	_ = unix.Getrusage(unix.RUSAGE_CHILDREN, &before)
 	for b.Loop() {
-		class, err := l.Grade(b.Context(), dir, 10*time.Second, func(int, int) {})
+		class, err := l.Grade(b.Context(), dir, 10*time.Second)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -222,7 +222,7 @@ func TestReleasedBuiltInSubmissions(t *testing.T) {
 	} {
 		l, err := lab.Open(t.Context(), name)
 		check(t, err)
-		class, err := l.Grade(t.Context(), "testdata/released/"+name+".handin", 5*time.Minute, func(int, int) {})
+		class, err := l.Grade(t.Context(), "testdata/released/"+name+".handin", 5*time.Minute)
 		check(t, err)
 		h := class.Handins[0]
 		got := make([]int, len(h.Results))

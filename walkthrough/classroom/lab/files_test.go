@@ -51,7 +51,7 @@ func requireReleasedGrade(t *testing.T, file string) {
 	t.Helper()
 	l, err := Open(t.Context(), "testdata/scale")
 	must(t, err)
-	class, err := l.Grade(t.Context(), file, 5*time.Minute, func(int, int) {})
+	class, err := l.Grade(t.Context(), file, 5*time.Minute)
 	must(t, err)
 	class.Handins[0].File = "" // not in the released format
 	var got strings.Builder

@@ -47,7 +47,7 @@ func TestAGraderFindsTheLabsOwnSecretsInMessages(t *testing.T) {
 	if strings.Contains(string(unpacked(t, file)), "from-student") {
 		t.Error("the submission has the student's own password")
 	}
-	class, err := l.Grade(t.Context(), file, time.Minute, func(int, int) {})
+	class, err := l.Grade(t.Context(), file, time.Minute)
 	must(t, err)
 	if !class.Handins[0].Passed() {
 		t.Errorf("got %+v", class.Handins[0])

@@ -60,9 +60,9 @@ type Grading struct {
 }
 
 // Grade grades the submissions in a file, folder or archive, each within a time limit.
-// It calls progress after each one. Use [Class.Err] to learn whether the checker worked.
-func (l *Lab) Grade(ctx context.Context, path string, each time.Duration, progress func(done, all int)) (*Class, error) {
-	return l.gradeClass(ctx, path, Grading{Timeout: each, Progress: progress, Students: likeliest})
+// Use [Class.Err] to learn whether the checker worked.
+func (l *Lab) Grade(ctx context.Context, path string, each time.Duration) (*Class, error) {
+	return l.gradeClass(ctx, path, Grading{Timeout: each, Students: likeliest})
 }
 
 // GradeWith is [Lab.Grade] with the teacher's choices. It checks the decisions first, and [Lab.Decide] applies them.
@@ -113,7 +113,7 @@ func (l *Lab) gradeClass(ctx context.Context, path string, g Grading) (*Class, e
 
 // gradeFile grades one submission, and fails if that gives no results.
 func (l *Lab) gradeFile(ctx context.Context, path string) ([]Result, error) {
-	class, err := l.Grade(ctx, path, time.Minute, func(int, int) {})
+	class, err := l.Grade(ctx, path, time.Minute)
 	if err != nil {
 		return nil, err
 	}

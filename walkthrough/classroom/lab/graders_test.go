@@ -149,7 +149,7 @@ func (l *Lab) playTrials(t *testing.T, student string, trials []trial) {
 			if err := l.try(t.Context(), &tr.answer, student, start, file); err != nil {
 				t.Fatal(err)
 			}
-			class, err := l.Grade(t.Context(), file, 5*time.Minute, func(int, int) {})
+			class, err := l.Grade(t.Context(), file, 5*time.Minute)
 			if err != nil {
 				t.Fatal(err)
 			}

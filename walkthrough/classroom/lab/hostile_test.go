@@ -192,7 +192,7 @@ func TestHostileHandinsHarmNobody(t *testing.T) {
 		write(t, filepath.Join(dir, student+".handin"), ada.of(student).packed(), nil)
 	}
 	grade := func() (*lab.Class, map[string]lab.Handin) {
-		class, err := l.Grade(t.Context(), dir, 5*time.Minute, func(int, int) {})
+		class, err := l.Grade(t.Context(), dir, 5*time.Minute)
 		if err != nil {
 			t.Fatal(err)
 		}

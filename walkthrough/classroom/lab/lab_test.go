@@ -53,7 +53,7 @@ func TestHandinsInFoldersAreGraded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	class, err := l.Grade(t.Context(), dir, time.Minute, func(int, int) {})
+	class, err := l.Grade(t.Context(), dir, time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}

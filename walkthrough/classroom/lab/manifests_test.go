@@ -109,7 +109,7 @@ func TestFoldersMayBeOneStudents(t *testing.T) {
 	l := twoObjects(t)
 	for second, isRefused := range map[string]bool{loginManifest: true, pageManifest + "---\n" + loginManifest: false} {
 		dir := writeRepositories(t, map[string]string{"one": pageManifest, "two": second})
-		class, err := l.Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
+		class, err := l.Grade(t.Context(), dir, 10*time.Minute)
 		must(t, err)
 		var table, csv strings.Builder
 		class.Table(&table)
@@ -121,7 +121,7 @@ func TestFoldersMayBeOneStudents(t *testing.T) {
 			t.Errorf("got %v, want a refusal: %t", err, isRefused)
 		}
 		must(t, os.WriteFile(filepath.Join(dir, "README.md"), nil, 0o600))
-		class, err = l.Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
+		class, err = l.Grade(t.Context(), dir, 10*time.Minute)
 		must(t, err)
 		if len(class.Handins) != 1 || !class.Handins[0].Passed() {
 			t.Errorf("with a README: %+v", class.Handins)

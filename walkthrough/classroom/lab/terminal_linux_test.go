@@ -80,7 +80,7 @@ func TestAStudentAtATerminal(t *testing.T) {
 		if got := p.Until("Lab 1 $ "); !strings.Contains(got, "Wrote ada.lovelace.handin") {
 			t.Errorf("got\n%s", got)
 		}
-		class, err := l.Grade(t.Context(), own, 5*time.Minute, func(int, int) {})
+		class, err := l.Grade(t.Context(), own, 5*time.Minute)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -149,7 +149,7 @@ func TestUnmatchedChecksAreNotAZero(t *testing.T) {
 	d := builtInDraft(t, "11-two-writers", 0).reword()
 	d.spec["members"] = 3
 	grader := lab.FromRubric(d.lesson(t).Rubric())
-	class, err := grader.Grade(t.Context(), "testdata/ada-d4a9d98.handin", time.Minute, func(int, int) {})
+	class, err := grader.Grade(t.Context(), "testdata/ada-d4a9d98.handin", time.Minute)
 	must(t, err)
 	expect(t, class.Handins[0].Refused, "grade it with the text that it was written for")
 	if results := class.Handins[0].Results; results != nil {

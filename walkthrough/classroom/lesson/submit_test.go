@@ -22,7 +22,7 @@ func graded(t *testing.T, by *lab.Lab, w *submission.Work) string {
 
 func gradedFile(t *testing.T, by *lab.Lab, file string) string {
 	t.Helper()
-	class, err := by.Grade(t.Context(), file, 5*time.Minute, func(int, int) {})
+	class, err := by.Grade(t.Context(), file, 5*time.Minute)
 	must(t, err)
 	var feedback strings.Builder
 	class.Handins[0].One(&feedback)

@@ -27,7 +27,7 @@ func chartWith(value string) tree {
 func TestAMissingHelmIsNoScore(t *testing.T) {
 	dir := t.TempDir()
 	writeTree(t, dir, chartWith("1"))
-	_, err := labOf(t, "", chartLab, "").Grade(t.Context(), dir, time.Minute, nil)
+	_, err := labOf(t, "", chartLab, "").Grade(t.Context(), dir, time.Minute)
 	expectText(t, "the error", err, "install Helm")
 }
 
@@ -64,7 +64,7 @@ func TestCharts(t *testing.T) {
 		writeTree(t, filepath.Join(dir, student), files)
 	}
 	must(t, os.Symlink(private, filepath.Join(dir, "link/shop/stolen")))
-	class, err := labOf(t, "", chartLab, "").Grade(t.Context(), dir, 10*time.Minute, nil)
+	class, err := labOf(t, "", chartLab, "").Grade(t.Context(), dir, 10*time.Minute)
 	must(t, err)
 	var all strings.Builder
 	must(t, class.JSON(&all))

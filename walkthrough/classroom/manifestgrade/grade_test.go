@@ -75,7 +75,8 @@ func TestManifestClass(t *testing.T) {
 	}
 	reported := 0
 	progress := func(done, _ int) { reported = done }
-	class, err := mustOpen(t, manifestLab).Grade(t.Context(), writeRepositories(t, answers), 10*time.Minute, progress)
+	grading := lab.Grading{Timeout: 10 * time.Minute, Progress: progress, Students: lab.Many}
+	class, err := mustOpen(t, manifestLab).GradeWith(t.Context(), writeRepositories(t, answers), grading)
 	must(t, err)
 	must(t, class.Err())
 	if len(class.Handins) != len(cases) || reported != len(cases) {

@@ -65,7 +65,8 @@ func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r R
 			p.best = new(planTrial)
 			continue
 		}
-		if p.best, p.trials, err = t.tryPlans(ctx, p.lab, p.set); err != nil {
+		var trials []*planTrial
+		if p.best, trials, err = t.tryPlans(ctx, p.lab, p.set); err != nil {
 			return r, err
 		}
 		if t.Keep != "" {
@@ -76,7 +77,7 @@ func (t *Task) Grade(ctx context.Context, l *Lab, early func(Report) error) (r R
 			return r, err
 		}
 		defer review.close()
-		if err := review.markUndecided(ctx, p.set, p.trials); err != nil {
+		if err := review.markUndecided(ctx, p.set, trials); err != nil {
 			return r, err
 		}
 		reviews = append(reviews, review)

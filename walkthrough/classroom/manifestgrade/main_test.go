@@ -151,7 +151,7 @@ func gradeCases(t *testing.T, l *lab.Lab, cases map[string]gradeCase) map[string
 			from = filepath.Join(dir, student)
 		}
 	}
-	class, err := l.Grade(t.Context(), from, 10*time.Minute, func(int, int) {})
+	class, err := l.Grade(t.Context(), from, 10*time.Minute)
 	must(t, err)
 	handins := map[string]*lab.Handin{}
 	for _, h := range class.Handins {

@@ -120,7 +120,7 @@ func TestDescribedPortsOverrideDeclaredOnes(t *testing.T) {
 			"containerPort: 80", "containerPort: 3000")...)
 	}
 	dir := writeRepositories(t, map[string]string{"ada": with("targetPort: 80", "targetPort: 81"), "bob": with()})
-	class, err := l.Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
+	class, err := l.Grade(t.Context(), dir, 10*time.Minute)
 	must(t, err)
 	if got := findingsOf(&class.Handins[0], manifests.Failing); len(got) > 0 {
 		t.Errorf("the described port fails: %q", got)

@@ -46,11 +46,10 @@ func CheckParts(parts []Part) error {
 
 // A gradedPart is a part of one submission. A lab without parts has one without a name.
 type gradedPart struct {
-	name   string
-	lab    *Lab // with only the part's criteria
-	set    *manifests.Set
-	best   *planTrial
-	trials []*planTrial
+	name string
+	lab  *Lab // with only the part's criteria
+	set  *manifests.Set
+	best *planTrial
 }
 
 // split returns the parts that have criteria, or the one to keep.

@@ -54,7 +54,7 @@ func TestManifestsThatNeedTheStudentsCluster(t *testing.T) {
 		answers[student] = c.text
 	}
 	dir := writeRepositories(t, answers)
-	class, err := mustOpen(t, manifestLab).Grade(t.Context(), dir, 10*time.Minute, func(int, int) {})
+	class, err := mustOpen(t, manifestLab).Grade(t.Context(), dir, 10*time.Minute)
 	must(t, err)
 	if len(class.Handins) != len(cases) {
 		t.Fatalf("graded %d of %d", len(class.Handins), len(cases))

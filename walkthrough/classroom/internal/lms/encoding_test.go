@@ -117,11 +117,11 @@ func TestRosterInTheChosenEncoding(t *testing.T) {
 	for _, enc := range []encoding.Encoding{
 		charmap.Windows1251, unicode.UTF8, unicode.UTF8BOM, unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 	} {
-		if got, err := ReadRoster(encode(t, enc, text), "Windows 1251"); len(got) != 1 || got[0].Name != "Иван Ли" {
+		if got, err := readRoster(encode(t, enc, text), "Windows 1251"); len(got) != 1 || got[0].Name != "Иван Ли" {
 			t.Errorf("%v: got %q, %v", enc, got, err)
 		}
 	}
-	if _, err := ReadRoster([]byte("Name\rM\x81ller\r"), "Windows 1252"); !strings.Contains(fmt.Sprint(err), "row 2") {
+	if _, err := readRoster([]byte("Name\rM\x81ller\r"), "Windows 1252"); !strings.Contains(fmt.Sprint(err), "row 2") {
 		t.Errorf("a byte that the code page lacks: got %v", err)
 	}
 }

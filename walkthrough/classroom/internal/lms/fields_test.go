@@ -23,7 +23,7 @@ func TestNameBesideASurname(t *testing.T) {
 		"First name,Name\nAda,Lovelace\n":              "Ada Lovelace",
 		"First name,Surname,Name\nAda,King,Countess\n": "Ada King",
 	} {
-		if got, err := ReadRoster([]byte(file), ""); len(got) != 1 || got[0].Name != want {
+		if got, err := readRoster([]byte(file), ""); len(got) != 1 || got[0].Name != want {
 			t.Errorf("%q: got %q, %v; want %q", file, got, err, want)
 		}
 	}
@@ -35,7 +35,7 @@ func TestTheColumnDecidesWhetherNamesAreFull(t *testing.T) {
 		"Lee Ann,Lee\nBo,Li\nCy,Young\n":             "Lee Ann Lee|Bo Li|Cy Young",
 		"Anna Maria,Maria\nBo Li,Li\nCy,Young\nD,\n": "Anna Maria|Bo Li|Cy Young|D",
 	} {
-		people, err := ReadRoster([]byte("Name,Surname\n"+rows), "")
+		people, err := readRoster([]byte("Name,Surname\n"+rows), "")
 		var names []string
 		for _, p := range people {
 			names = append(names, p.Name)

@@ -93,15 +93,6 @@ type RosterColumns struct {
 	Guessed bool `json:"guessed"`
 }
 
-// ReadRoster returns the students of a gradebook, whose headings say which column holds each field.
-func ReadRoster(raw []byte, codePage string) ([]Person, error) {
-	r, err := OpenRoster(raw, codePage, nil)
-	if err != nil {
-		return nil, err
-	}
-	return r.People()
-}
-
 // OpenRoster finds a roster's columns, except for the chosen ones. Those count from 1, and 0 means none.
 // codePage, such as "Windows 1252", applies unless the file is Unicode.
 func OpenRoster(raw []byte, codePage string, chosen map[Field]int) (*Roster, error) {

@@ -6,6 +6,14 @@ import (
 	"testing"
 )
 
+func readRoster(raw []byte, codePage string) ([]Person, error) {
+	r, err := OpenRoster(raw, codePage, nil)
+	if err != nil {
+		return nil, err
+	}
+	return r.People()
+}
+
 func TestReadRoster(t *testing.T) {
 	for _, c := range []struct {
 		file string
@@ -19,7 +27,7 @@ func TestReadRoster(t *testing.T) {
 		{"github_username,roster_identifier\nzl,\"Li, Zoë\"\n", Person{"Li, Zoë", "", "zl", ""}},
 		{"Name,Contact\nZoë Li,z@x.org\n", Person{"Zoë Li", "", "", ""}},
 	} {
-		if got, err := ReadRoster([]byte(c.file), "Windows 1252"); len(got) != 1 || got[0] != c.want {
+		if got, err := readRoster([]byte(c.file), "Windows 1252"); len(got) != 1 || got[0] != c.want {
 			t.Errorf("%q: got %q, %v; want %q", c.file, got, err, c.want)
 		}
 	}
@@ -37,7 +45,7 @@ func TestAmbiguousRosterIsRejected(t *testing.T) {
 		"Name,ID\nA,1\nExported today,\n":    "unlike the others",
 		"Ada,a@x.org\n":                      "no column identifies",
 	} {
-		if _, err := ReadRoster([]byte(file), ""); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := readRoster([]byte(file), ""); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%q: got %v, want %s", file, err, want)
 		}
 	}
@@ -80,7 +88,7 @@ func TestRosterHasExactlyTheStudents(t *testing.T) {
 		"identifier,github_username,github_id,name\nAda,al,1,Ada\nBo,,,\n",
 		"Student,ID,SIS Login ID\nAda,1,al\nBo,2,bo\n\"Student, Test\",3," + strings.Repeat("a1", 20) + "\n",
 	} {
-		if got, err := ReadRoster([]byte(file), ""); len(got) != 2 || got[1].Name != "Bo" {
+		if got, err := readRoster([]byte(file), ""); len(got) != 2 || got[1].Name != "Bo" {
 			t.Errorf("%q: got %q, %v; want Ada and Bo", file, got, err)
 		}
 	}
