@@ -19,7 +19,10 @@ import (
 
 // createFile makes an empty file a store: a new cluster, or one that begins as a copy.
 func (s *Store) createFile(ctx context.Context, clusterID int64, original *original) error {
-	_, err := s.writer.c.ExecContext(ctx, `PRAGMA synchronous = OFF; PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL`)
+	_, err := s.writer.c.ExecContext(ctx, `PRAGMA synchronous = OFF; PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL`)
+	if err == nil && original == nil { // a WAL would write each page of a copy twice
+		_, err = s.writer.c.ExecContext(ctx, `PRAGMA journal_mode = WAL`)
+	}
 	if err != nil {
 		return err
 	}
@@ -55,8 +58,7 @@ func create(ctx context.Context, c *sqlx.Conn, clusterID int64, original *origin
 		return err
 	}
 	defer tx.Rollback()
-	triggers := definitions(func(o schemaObject) bool { return o.Type == "trigger" })
-	_, err = tx.ExecContext(ctx, Schema+triggers+fmt.Sprintf(`
+	_, err = tx.ExecContext(ctx, Schema+fmt.Sprintf(`
 		PRAGMA application_id = %d;
 		PRAGMA user_version = %d;
 		INSERT INTO store (one, cluster_id, forked_from, schema_version, current_revision, compact_revision, last_id) VALUES (1, %d, 0, %d, 1, 0, 0);
@@ -70,6 +72,10 @@ func create(ctx context.Context, c *sqlx.Conn, clusterID int64, original *origin
 		return err
 	}
 	if err := original.copy(ctx, tx); err != nil {
+		return err
+	}
+	// The triggers come last, because SQLite copies a table's pages as they are only if it has none.
+	if _, err := tx.ExecContext(ctx, definitions(isTrigger)); err != nil {
 		return err
 	}
 	return tx.Commit()

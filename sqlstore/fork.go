@@ -8,6 +8,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"fmt"
 	"kuberow/internal/base/dbfile"
 )
 
@@ -33,6 +34,9 @@ func Fork(ctx context.Context, from, path string, revision int64, fields FieldsO
 	if err == nil {
 		err = s.Close()
 	}
+	if err == nil {
+		err = dbfile.Sync(path)
+	}
 	if err != nil {
 		for _, name := range []string{path, path + "-wal", path + "-shm"} {
 			_ = os.Remove(name) // what is no fork would start as an empty cluster
@@ -53,7 +57,7 @@ func (o *original) attach(ctx context.Context, c *sqlx.Conn) error {
 	if o == nil {
 		return nil
 	}
-	_, err := c.ExecContext(ctx, `ATTACH ? AS original`, o.uri)
+	_, err := c.ExecContext(ctx, `ATTACH ? AS original; PRAGMA foreign_keys = OFF; PRAGMA main.`+bulkCache, o.uri)
 	return err
 }
 
@@ -62,7 +66,7 @@ func (o *original) detach(ctx context.Context, c *sqlx.Conn) error {
 	if o == nil {
 		return nil
 	}
-	_, err := c.ExecContext(ctx, `DETACH original`)
+	_, err := c.ExecContext(ctx, `DETACH original; PRAGMA journal_mode = WAL; PRAGMA user_version`)
 	return err
 }
 
@@ -101,17 +105,37 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 			WHERE name = 'container-runtime' AND json_extract(value, '$.name') = 'none';
 		DELETE FROM main.setting WHERE name IN ('container-runtime', '` + dbfile.HistorySetting + `',
 			'` + dbfile.LessonSetupSetting + `');`
-	for _, table := range []string{"label", "field", "owner"} {
-		script += copyRows("original", table, `key IN (SELECT key FROM main.live)`)
-	}
 	if _, err := tx.ExecContext(ctx, script); err != nil {
 		return err
+	}
+	for _, table := range []string{"label", "field", "owner"} {
+		if err := copyDerived(ctx, tx, table); err != nil {
+			return err
+		}
 	}
 	// The original has no derived rows for values that were replaced after the revision.
 	if err := derive(ctx, tx, o.fields, `kv.key NOT IN (SELECT key FROM main.live)`); err != nil {
 		return err
 	}
 	_, err := tx.ExecContext(ctx, leasesAndCounters)
+	return err
+}
+
+// copyDerived copies the rows of the keys in main.live. Copying a whole table is about ten times as fast per row,
+// because SQLite need not decode or sort anything. So if most rows are wanted, it deletes the others afterwards.
+func copyDerived(ctx context.Context, tx *sqlx.Tx, table string) error {
+	var whole bool
+	err := tx.GetContext(ctx, &whole, `SELECT 3 * (SELECT count(*) FROM main.live) > 2 * (SELECT count(*) FROM original.live)
+		AND ? = (SELECT group_concat(name, ', ') FROM pragma_table_xinfo(?, 'original'))`, Columns(table), table)
+	if err != nil {
+		return err
+	}
+	script := copyRows("original", table, `key IN (SELECT key FROM main.live)`)
+	if whole {
+		script = fmt.Sprintf(`INSERT INTO main.%[1]s SELECT * FROM original.%[1]s;
+			DELETE FROM main.%[1]s WHERE key IN (SELECT key FROM original.live EXCEPT SELECT key FROM main.live)`, table)
+	}
+	_, err = tx.ExecContext(ctx, script)
 	return err
 }
 

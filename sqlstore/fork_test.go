@@ -142,3 +142,28 @@ func TestForkOfAnEmptyStore(t *testing.T) {
 		t.Errorf("revision %d, want 1", got)
 	}
 }
+
+// A fork copies the indexes of selectors in one of two ways, depending on how many of their rows it needs.
+func TestEveryForkSelectsWhatTheOriginalDid(t *testing.T) {
+	d := open(t)
+	red := sqlstore.Term{Name: "color", Op: sqlstore.Is, Values: []string{"red"}}
+	want := map[int64][]string{}
+	for i := range 12 {
+		name := fmt.Sprint(i % 9)
+		color := []string{"red", "blue"}[i%2]
+		op := put("/registry/configmaps/default/"+name,
+			fmt.Sprintf(`{"metadata":{"name":%q,"namespace":"default","labels":{"color":%q}}}`, name, color))
+		op.Object = sqlstore.ObjectRef{Resource: "configmaps", Namespace: "default", Name: name}
+		op.Labels = []sqlstore.Pair{{Name: "color", Value: color}}
+		revision := d.do(txn(op)).Revision
+		want[revision] = d.all("/", 0, red)
+	}
+	for revision := range want {
+		path := filepath.Join(t.TempDir(), "cluster.db")
+		must(t, sqlstore.Fork(t.Context(), d.Path(), path, revision, nil))
+		fork := &db{Store: storetest.OpenWith(t, sqlstore.Options{Path: path}), t: t}
+		if diff := cmp.Diff(want[revision], fork.all("/", 0, red)); diff != "" {
+			t.Errorf("at revision %d (-original, +fork):\n%s", revision, diff)
+		}
+	}
+}

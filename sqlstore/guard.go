@@ -40,3 +40,5 @@ func guards() (all []schemaObject) {
 var letWrite = sync.OnceValue(func() error {
 	return sqlite.RegisterScalarFunction(guardFunction, 0, func(*sqlite.FunctionContext, []driver.Value) (driver.Value, error) { return int64(1), nil })
 })
+
+func isTrigger(o schemaObject) bool { return o.Type == "trigger" }

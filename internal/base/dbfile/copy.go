@@ -93,14 +93,20 @@ func Backup(db *sql.Conn, uri string) error {
 	})
 }
 
-// Publish durably moves a closed database to a vacant path on the same file system.
-// Unlike os.Rename, it never replaces a file.
-func Publish(from, to string) error {
-	f, err := os.OpenFile(from, os.O_RDWR, 0)
+// Sync makes a closed database durable.
+func Sync(path string) error {
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(f.Sync(), f.Close(), Vacant(to)); err != nil {
+	return errors.Join(f.Sync(), f.Close())
+}
+
+// Publish durably moves a closed database to a vacant path on the same file system.
+// Unlike os.Rename, it never replaces a file.
+func Publish(from, to string) error {
+	err := errors.Join(Sync(from), Vacant(to))
+	if err != nil {
 		return err
 	}
 	if os.Link(from, to) == nil {
