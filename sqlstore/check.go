@@ -111,7 +111,8 @@ func Invariants() []Invariant {
 			UNION ALL SELECT 'row ' || id || ' above last_id' FROM kv WHERE id > (SELECT last_id FROM store)`},
 		{"version counts a key's changes since create_revision, and prev_id names the row before",
 			`SELECT 'row ' || id || ' of ' || key FROM (
-			SELECT kv.*, lag(id) OVER k AS was_id, lag(version) OVER k AS was_version, lag(create_revision) OVER k AS was_create
+			SELECT id, key, version, prev_id, mod_revision, create_revision, iif(typeof(value) = 'null', NULL, 1) AS value,
+			lag(id) OVER k AS was_id, lag(version) OVER k AS was_version, lag(create_revision) OVER k AS was_create
 			FROM kv WINDOW k AS (PARTITION BY key ORDER BY mod_revision))
 			WHERE CASE
 			WHEN version = 0 THEN value IS NOT NULL OR prev_id = 0 OR (was_id IS NOT NULL AND (was_version = 0 OR prev_id <> was_id OR create_revision <> was_create))

@@ -48,7 +48,8 @@ func SaveSnapshot(ctx context.Context, dir, path string, complete func(*sqlx.DB)
 
 // checkSnapshot runs the invariants: a copy of what is broken would be found out when it is needed.
 func checkSnapshot(ctx context.Context, path string) error {
-	db, err := openCurrent(ctx, path, queryOnly)
+	// The check looks up each row in every index. No other process can truncate the copy while it is mapped.
+	db, err := openCurrent(ctx, path, queryOnly+"&_pragma=mmap_size(1073741824)")
 	if err != nil {
 		return err
 	}
