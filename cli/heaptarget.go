@@ -28,6 +28,8 @@ const (
 	smallHeadroom, maxGCPercent    = 48 << 20, 400 // a small, busy heap would otherwise be collected many times a second
 	largeHeap                      = 256 << 20     // beyond this, memory counts for more than the collector's time
 
+	streamingGCPercent = 250
+
 	startingGCPercent = 200
 	startingTime      = 5 * time.Second
 )
@@ -43,6 +45,16 @@ func raiseHeapTarget() (restore func()) {
 	restore = sync.OnceFunc(func() { debug.SetGCPercent(defaultGCPercent) })
 	time.AfterFunc(startingTime, restore)
 	return restore
+}
+
+// allowGarbage raises the heap target until restore is called, for work that streams through many objects and keeps
+// few of them.
+func allowGarbage() (restore func()) {
+	if os.Getenv("GOGC") != "" {
+		return func() {}
+	}
+	debug.SetGCPercent(streamingGCPercent)
+	return func() { debug.SetGCPercent(defaultGCPercent) }
 }
 
 // gcPercent returns GOGC for a heap of live bytes. scanned counts the bytes that may hold pointers, including those

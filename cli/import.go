@@ -136,7 +136,9 @@ func (o *importOptions) run(c *cobra.Command, page net.Listener) error {
 			return err
 		}
 	}
+	restoreHeapTarget := allowGarbage()
 	imported, err := importer.Import(c.Context(), o.Options)
+	restoreHeapTarget()
 	if err != nil && c.Context().Err() != nil {
 		return errors.New("interrupted; nothing was imported")
 	} else if err != nil {

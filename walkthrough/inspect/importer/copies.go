@@ -80,12 +80,14 @@ func (c *Copy) hideCopies(o *object) {
 	if !c.secrets.known.HasCopies() || o.gvk.GroupKind() == secretKind {
 		return
 	}
-	c.replaceJSON(o, c.secrets.known.CredentialsInJSON(o.json, func(_, value string) string {
-		if standInNumber(value) > 0 { // from accept
-			return value
-		}
-		return c.standIns.of(value, o.uid, unpaired)
-	}))
+	if redact.MayHoldCopies(o.json) {
+		c.replaceJSON(o, c.secrets.known.CredentialsInJSON(o.json, func(_, value string) string {
+			if standInNumber(value) > 0 { // from accept
+				return value
+			}
+			return c.standIns.of(value, o.uid, unpaired)
+		}))
+	}
 	c.replaceJSON(o, c.secrets.known.CopiesInMessages(o.json, o.gvk.Kind == "Event"))
 }
 

@@ -132,7 +132,11 @@ func (c *Copy) createDatabase(ctx context.Context, path string, objects *spool) 
 	if err != nil {
 		return err
 	}
-	if c.Objects, err = w.load(ctx, objects); err != nil {
+	err = store.Load(ctx, func() (err error) {
+		c.Objects, err = w.load(ctx, objects)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	if c.Objects == 0 && !c.options.Filter.isEmpty() && len(objects.entries) > 0 {

@@ -13,7 +13,7 @@ import (
 
 const (
 	// parallelWrites is how many objects can share one commit.
-	parallelWrites = 128
+	parallelWrites = 512
 	// parallelDefinitions is lower, because a decoded CRD can take tens of megabytes.
 	parallelDefinitions = 4
 	// Objects over largeObjectBytes are written one at a time, because decoding can multiply their size by 100.

@@ -26,6 +26,17 @@ var proseWords = []string{
 	"flag", "option", "argument", "is", "was", "must", "requires", "cannot", "and", "or", "to", "for", "with", "instead",
 }
 
+// separatesArguments is false for most texts, which are one word. Every gap between arguments has a comma, a quote or
+// white space.
+func separatesArguments(text string) bool {
+	for i := range len(text) {
+		if c := text[i]; c <= ' ' || c == ',' || c == '"' || c == '\'' {
+			return true
+		}
+	}
+	return false
+}
+
 func takesCredential(flag string) bool {
 	return IsCredentialName(flag) && flagName().FindString(flag) == flag && !switchName().MatchString(flag)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"bytes"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/textmask"
 )
@@ -139,4 +140,11 @@ func isChance(text string, m textmask.Match) bool {
 	line += strings.LastIndexByte(text[line:m.Start], '\n') + 1
 	at := lineSetting().FindStringSubmatchIndex(text[line:])
 	return at != nil && line+at[4] <= m.Start && m.End <= line+at[5]
+}
+
+// MayHoldCopies reports whether a JSON object may have one of the fields in which Credentials hides known values, at
+// any depth of escaping.
+func MayHoldCopies(value []byte) bool {
+	has := func(field string) bool { return bytes.Contains(value, []byte(`"`+field)) }
+	return slices.ContainsFunc(copyFields, has) || has("binaryData") || bytes.Contains(value, []byte(`\u00`))
 }

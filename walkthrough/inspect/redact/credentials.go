@@ -3,7 +3,6 @@ package redact
 import (
 	"cmp"
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
@@ -104,8 +103,10 @@ func (replace Replacer) inText(text string, found []span) string {
 	for _, at := range assignments(text) {
 		add(lastWord(text[:at.sign]), at.start, at.end)
 	}
-	for _, value := range append(flagValues(text), clientPasswords(text)...) {
-		add(value.name, value.start, value.end)
+	if separatesArguments(text) {
+		for _, value := range append(flagValues(text), clientPasswords(text)...) {
+			add(value.name, value.start, value.end)
+		}
 	}
 	if strings.Contains(text, "${") {
 		for _, at := range variableDefault().FindAllStringSubmatchIndex(text, -1) {
@@ -220,7 +221,12 @@ type credentialWalker struct {
 func (w *credentialWalker) walk(v any, parent string) {
 	switch v := v.(type) {
 	case map[string]any:
-		for _, field := range slices.Sorted(maps.Keys(v)) {
+		fields := make([]string, 0, 16)
+		for field := range v {
+			fields = append(fields, field)
+		}
+		slices.Sort(fields)
+		for _, field := range fields {
 			if number, ok := v[field].(json.Number); ok && (w.inFile || w.inCopy) {
 				w.number(v, field, number)
 				continue
@@ -358,11 +364,12 @@ func (w *credentialWalker) text(text, field, parent string) string {
 	// A value that is JSON itself would not be found in the decoded strings.
 	copiesJSON := slices.ContainsFunc(copies, func(c span) bool { return startsJSON().MatchString(text[c.start:c.end]) })
 	looksLikeJSON := strings.HasPrefix(text, "{") || isFile && startsJSON().MatchString(text)
-	if looksLikeJSON && !copiesJSON && json.Valid([]byte(text)) {
-		var object any
-		decoder := json.NewDecoder(strings.NewReader(text))
-		decoder.UseNumber()
-		_ = decoder.Decode(&object) // cannot fail: the JSON is valid
+	var object any
+	isJSON := false
+	if looksLikeJSON && !copiesJSON {
+		object, isJSON = decodeForSearch(text)
+	}
+	if isJSON {
 		inner := credentialWalker{known: w.known, replace: w.replace}
 		inner.inFile = w.inFile || isFile
 		inner.inCopy = w.inCopy || slices.Contains(copyFields, parent)

@@ -28,7 +28,7 @@ func mayHoldSecret(text string) bool {
 		return true
 	}
 	start, _ := nextBase64(text)
-	return start >= 0 || letterEscape().MatchString(text)
+	return start >= 0 || strings.Contains(text, `\`) && letterEscape().MatchString(text)
 }
 
 // binary handles text with NUL bytes. If it has a Secret, the result is UTF-8.
@@ -93,9 +93,9 @@ func (r *redactor) base64Runs(text string) string {
 // nextBase64 finds the first run of base64 that encodes text or gzip, unlike a digest or a path. Without one, it
 // returns -1.
 func nextBase64(text string) (start, end int) {
-	for start < len(text) {
+	for start+minBase64 <= len(text) {
 		end = base64End(text, start)
-		if end-start >= minBase64 && startsReadably(decodeBase64(text[start:start+minBase64])) {
+		if end-start >= minBase64 && !isDigest(text[start:end]) && startsReadably(decodeBase64(text[start:start+minBase64])) {
 			return start, wrappedEnd(text, start, end)
 		}
 		switch rest := text[end:]; { // the letters of an escape are not part of the next run
@@ -110,18 +110,22 @@ func nextBase64(text string) (start, end int) {
 	return -1, -1
 }
 
+// isDigest reports whether a run has only lowercase hexadecimal digits, which encode no word of a Secret or a key.
+func isDigest(run string) bool { return strings.TrimLeft(run, "0123456789abcdef") == "" }
+
 func base64End(text string, i int) int {
-	for i < len(text) && inBase64Alphabet(text[i]) {
+	for i < len(text) && inBase64Alphabet[text[i]] {
 		i++
 	}
 	return i
 }
 
-func inBase64Alphabet(c byte) bool {
-	letter := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
-	digit := '0' <= c && c <= '9'
-	return letter || digit || c == '+' || c == '/'
-}
+var inBase64Alphabet = func() (table [256]bool) {
+	for _, c := range "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/" {
+		table[c] = true
+	}
+	return table
+}()
 
 // wrappedEnd extends a run over its padding, and over more lines if it has the width of PEM or of the base64 command.
 func wrappedEnd(text string, start, end int) int {

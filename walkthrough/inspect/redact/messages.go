@@ -2,7 +2,7 @@ package redact
 
 import (
 	"bytes"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"slices"
 	"strings"
 )
@@ -44,59 +44,52 @@ func isEvent(stored []byte) bool { return bytes.HasPrefix(stored, []byte(`{"kind
 
 // rewriteMessages replaces each free text. A field is a path without the positions in lists.
 func rewriteMessages(value []byte, inEvent bool, rewrite func(field, text string) string) []byte {
-	if !json.Valid(value) {
+	w := messageWalker{Decoder: newDecoder(value), inEvent: inEvent}
+	if w.walk(nil) != nil || !atEnd(w.Decoder) {
 		return value
 	}
 	var out []byte
 	done := 0
-	w := stringWalker{Decoder: json.NewDecoder(bytes.NewReader(value))}
-	w.UseNumber()
-	w.visit = func(path []string, text string, after int) {
-		if !isFreeText(path, inEvent) {
-			return
-		}
-		if hidden := rewrite(strings.Join(path, "."), text); hidden != text {
-			start := after + bytes.IndexByte(value[after:], '"')
-			out = append(append(out, value[done:start]...), encode(hidden)...)
-			done = int(w.InputOffset())
+	for _, m := range w.found {
+		text, _ := jsontext.AppendUnquote(nil, value[m.start:m.end]) // invalid UTF-8 is replaced
+		if hidden := rewrite(m.name, string(text)); hidden != string(text) {
+			out = append(append(out, value[done:m.start]...), encode(hidden)...)
+			done = m.end
 		}
 	}
-	_ = w.walk(nil) // cannot fail: the JSON is valid
 	if out == nil {
 		return value
 	}
 	return append(out, value[done:]...)
 }
 
-// A stringWalker visits the strings in the fields of a JSON value. after is the offset of the preceding token's end.
-type stringWalker struct {
-	*json.Decoder
-	visit func(path []string, text string, after int)
+// A messageWalker finds the free text in a JSON value.
+type messageWalker struct {
+	*jsontext.Decoder
+	inEvent bool
+	found   []span // each with its field, and including its quotes
 }
 
-func (w *stringWalker) walk(path []string) error {
-	after := int(w.InputOffset())
-	token, err := w.Token()
-	if text, ok := token.(string); ok && len(path) > 0 {
-		w.visit(path, text, after)
-	}
-	if _, opens := token.(json.Delim); !opens {
+// leadsToFreeText reports whether isFreeText can hold for a path or a longer one.
+func (w *messageWalker) leadsToFreeText(path []string) bool {
+	return len(path) == 0 || path[0] == "status" || isFreeText(path, w.inEvent) ||
+		len(path) < len(changeCause) && slices.Equal(path, changeCause[:len(path)])
+}
+
+func (w *messageWalker) walk(path []string) error {
+	kind := w.PeekKind()
+	if kind != '{' && kind != '[' || !w.leadsToFreeText(path) {
+		value, err := w.ReadValue()
+		if err == nil && kind == '"' && len(path) > 0 && isFreeText(path, w.inEvent) {
+			end := int(w.InputOffset())
+			w.found = append(w.found, span{strings.Join(path, "."), end - len(value), end})
+		}
 		return err
 	}
-	for w.More() {
-		inner := path
-		if token == json.Delim('{') {
-			key, err := w.Token()
-			if err != nil {
-				return err
-			}
-			name, _ := key.(string)
-			inner = append(inner, name)
+	return eachMember(w.Decoder, func(name string) error {
+		if kind == '[' {
+			return w.walk(path)
 		}
-		if err := w.walk(inner); err != nil {
-			return err
-		}
-	}
-	_, err = w.Token()
-	return err
+		return w.walk(append(path, name))
+	})
 }
