@@ -51,6 +51,7 @@ of the built-in storage class then become pending; volume contents are not copie
 				return err
 			}
 			defer db.Close()
+			defer allowGarbage()()
 			result, err := gitexport.Export(c.Context(), db, repository, options)
 			for _, name := range result.Kept {
 				fmt.Fprintf(c.ErrOrStderr(), "kuberow: %q has local changes and was not updated\n", name)

@@ -6,6 +6,9 @@ import "sigs.k8s.io/yaml"
 // 1 MB of it needs 1 GB of spaces.
 func Indentable(text []byte) bool {
 	limit := 32<<20 + 16*int64(len(text)) // far above what CRDs and long lists of objects need
+	if n := int64(len(text)); n*n <= limit/2 { // even if every byte opened a level
+		return true
+	}
 	var depth, spaces int64
 	inString := false
 	for i := 0; i < len(text); i++ {

@@ -28,7 +28,7 @@ func (e *exporter) noteFinished() error {
 // nothingNewSQL counts Secrets too, because a new one can hide a value elsewhere. ?2 includes Events and Leases.
 const nothingNewSQL = `
 	SELECT ` + dbfile.OldestRevision + ` <= ?1 AND NOT EXISTS (SELECT * FROM kv WHERE mod_revision > ?1
-		AND (?2 OR key NOT GLOB '/registry/events/*' AND key NOT GLOB '/registry/leases/*'))
+		AND ` + isWanted + `)
 	FROM store`
 
 func (e *exporter) isCurrent(ctx context.Context, db *sqlx.DB) (current bool, err error) {

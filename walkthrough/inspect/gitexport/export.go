@@ -52,6 +52,9 @@ const columns = `kv.mod_revision AS revision, kv.key, CAST(kv.value AS BLOB) AS 
 const joined = `JOIN request AS q ON q.id = kv.request_id
 	JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix = substr(kv.key, 1, length(prefix)))`
 
+// isWanted leaves out Events and Leases unless ?2 is true.
+const isWanted = `(?2 OR kv.key NOT GLOB '/registry/events/*' AND kv.key NOT GLOB '/registry/leases/*')`
+
 // commitsAtOnce go into one pack.
 const commitsAtOnce = 2000
 
@@ -137,7 +140,7 @@ type exporter struct {
 	known      *redact.Known
 	recalled   redact.Recollection
 	hidden     map[string]hiddenFields // by the object's key
-	yaml       yamlWriter
+	cache      sectionCache
 	repository *git.Repository
 	previous   *object.Commit // the tip before this export; nil for none
 	dir        string
@@ -190,8 +193,8 @@ func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error
 	rows, err := e.read(ctx, db, `
 		WITH RECURSIVE k (key) AS (
 			SELECT min(key) FROM kv UNION ALL SELECT (SELECT min(key) FROM kv WHERE key > k.key) FROM k WHERE k.key IS NOT NULL)
-		SELECT `+columns+` FROM k CROSS JOIN kv ON kv.id = (SELECT id FROM kv AS n WHERE n.key = k.key AND n.mod_revision <= ? ORDER BY n.mod_revision DESC LIMIT 1) `+joined+`
-		WHERE kv.version > 0`, revision)
+		SELECT `+columns+` FROM k CROSS JOIN kv ON kv.id = (SELECT id FROM kv AS n WHERE n.key = k.key AND n.mod_revision <= ?1 ORDER BY n.mod_revision DESC LIMIT 1) `+joined+`
+		WHERE kv.version > 0 AND `+isWanted, revision, e.IncludeEvents)
 	if err != nil {
 		return fmt.Errorf("read the state at revision %d: %w", revision, err)
 	}
@@ -225,7 +228,8 @@ func (e *exporter) batch(ctx context.Context, db *sqlx.DB, newest int64) error {
 		return fmt.Errorf("find the revision after %d: %w", e.revision, err)
 	}
 	last := min(newest, next+commitsAtOnce-1)
-	rows, err := e.read(ctx, db, `SELECT `+columns+` FROM kv `+joined+` WHERE kv.mod_revision > ? AND kv.mod_revision <= ? ORDER BY kv.id`, e.revision, last)
+	rows, err := e.read(ctx, db, `SELECT `+columns+` FROM kv `+joined+` WHERE kv.mod_revision > ?1 AND `+isWanted+`
+		AND kv.mod_revision <= ?3 ORDER BY kv.id`, e.revision, e.IncludeEvents, last)
 	if err != nil {
 		return fmt.Errorf("read revisions %d to %d: %w", e.revision+1, last, err)
 	}
@@ -280,7 +284,7 @@ func (e *exporter) put(r *row) error {
 
 // render returns the contents of an object's file, without the notes on its hidden fields.
 func (e *exporter) render(r row) ([]byte, hiddenFields, error) {
-	text, hidden, err := r.content(&e.yaml, e.known, e.recalled.Messages(e.known, r.Key, r.Value))
+	text, hidden, err := r.content(&e.cache, e.known, e.recalled.Messages(e.known, r.Key, r.Value))
 	if err != nil {
 		return nil, nil, fmt.Errorf("write revision %d of %q: %w", r.Revision, r.Key, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"kuberow/internal/base/yamllimit"
 	"kuberow/walkthrough/inspect/redact"
+	"maps"
 )
 
 const (
@@ -67,21 +68,21 @@ func isPortable(c byte) bool {
 
 // content returns the object as kubectl get -o yaml prints it, with embedded Secrets and credentials redacted.
 // value is the row's, with its messages already redacted.
-func (r *row) content(w *yamlWriter, known *redact.Known, value []byte) (text []byte, hidden hiddenFields, err error) {
-	var object map[string]any
+func (r *row) content(c *sectionCache, known *redact.Known, value []byte) (text []byte, hidden hiddenFields, err error) {
 	value = redact.Value(r.Key, value)
-	isObject := utiljson.Unmarshal(value, &object) == nil && object != nil
-	if !isObject {
+	object, hides := c.decode(value, known)
+	if object == nil {
 		// An etcd client can store any bytes. They are left out, because they cannot be checked for Secrets.
-		//nolint:nilerr // the file says so
 		return fmt.Appendf(nil, "# The value of %q at revision %d is not a JSON object (%d bytes).\n",
 			r.Key, r.Revision, len(r.Value)), nil, nil
 	}
-	if redact.Credentials(object, known, redact.Hide) || !bytes.Equal(value, r.Value) {
+	if hides || !bytes.Equal(value, r.Value) {
 		hidden = findHidden(r.Value, object)
 	}
 	if metadata, ok := object["metadata"].(map[string]any); ok {
+		metadata = maps.Clone(metadata) // other versions share it
 		metadata["resourceVersion"] = strconv.FormatInt(r.Revision, 10)
+		object["metadata"] = metadata
 	}
 	if !yamllimit.Indentable(value) {
 		text, err = utiljson.Marshal(object) // JSON is valid YAML
@@ -89,6 +90,6 @@ func (r *row) content(w *yamlWriter, known *redact.Known, value []byte) (text []
 	}
 	// sigs.k8s.io/yaml uses the same encoder, but first parses JSON as YAML, which fails on long keys and on
 	// some control characters.
-	text, err = w.marshal(object)
+	text, err = c.marshal(object)
 	return text, hidden, err
 }

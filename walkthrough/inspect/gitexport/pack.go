@@ -13,14 +13,13 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/idxfile"
-	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	gitbinary "github.com/go-git/go-git/v5/utils/binary"
 )
 
 const (
 	packHeader     = "PACK\x00\x00\x00\x02\x00\x00\x00\x00" // version 2, and room for the number of objects
 	maxDeltaDepth  = 50                                     // as in git repack; reading an object applies each delta
-	minCompression = 128                                    // a shorter entry is mostly hashes, which do not shrink
+	minCompression = 400                                    // a shorter entry, such as a commit, shrinks too little
 )
 
 // A pack holds the objects that are not in the repository yet.
@@ -48,7 +47,7 @@ func newPack() *pack {
 	return p
 }
 
-// add appends an object, and keeps its content. It is stored as a delta against the last object that had the first of
+// add appends an object, and keeps a blob's content. It is stored as a delta against the last object that had the first of
 // the names, or else the next. Objects of different types must not share a name.
 func (p *pack) add(kind plumbing.ObjectType, content []byte, names ...string) plumbing.Hash {
 	hash := hashOf(kind, content)
@@ -58,7 +57,7 @@ func (p *pack) add(kind plumbing.ObjectType, content []byte, names ...string) pl
 	p.has[hash] = true
 	added := base{content: content, offset: p.data.Len()}
 	// The writes below cannot fail, because they go to memory.
-	if from, delta := p.delta(kind, content, names); delta != nil {
+	if from, delta := p.delta(content, names); delta != nil {
 		added.depth = from.depth + 1
 		p.writeHeader(plumbing.OFSDeltaObject, len(delta))
 		_ = gitbinary.WriteVariableWidthInt(&p.data, int64(added.offset-from.offset))
@@ -69,6 +68,9 @@ func (p *pack) add(kind plumbing.ObjectType, content []byte, names ...string) pl
 	}
 	p.index.Add(hash, uint64(added.offset), crc32.ChecksumIEEE(p.data.Bytes()[added.offset:]))
 	for _, name := range names {
+		if kind == plumbing.TreeObject { // a tree changes in place, and shares its base with no other name
+			added.content = append(p.bases[name].content[:0], content...)
+		}
 		p.bases[name] = added
 	}
 	return hash
@@ -83,14 +85,10 @@ func hashOf(kind plumbing.ObjectType, content []byte) plumbing.Hash {
 }
 
 // delta returns nil if the object is better stored whole.
-func (p *pack) delta(kind plumbing.ObjectType, content []byte, names []string) (base, []byte) {
-	difference := packfile.DiffDelta
-	if kind == plumbing.TreeObject {
-		difference = spliceDelta
-	}
+func (p *pack) delta(content []byte, names []string) (base, []byte) {
 	for _, name := range names {
 		if from, ok := p.bases[name]; ok && from.depth < maxDeltaDepth {
-			if delta := difference(from.content, content); len(delta) < len(content) {
+			if delta := encodeDelta(from.content, content); len(delta) < len(content) {
 				return from, delta
 			}
 		}

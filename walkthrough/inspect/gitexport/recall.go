@@ -34,6 +34,7 @@ func (e *exporter) recall(ctx context.Context, db *sqlx.DB, rows []row) error {
 		}
 	}
 	e.known, err = e.recalled.Extend(ctx, db, e.known)
+	e.cache.sections = nil // they may show a value that is now known
 	return err
 }
 

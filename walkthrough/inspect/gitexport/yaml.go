@@ -29,6 +29,9 @@ type yamlField struct {
 	value  any
 }
 
+// An encodedField is a value that stands for the text of its whole field.
+type encodedField []byte
+
 const (
 	maxCachedYAML = 16 << 20
 	cacheOverhead = 128 // of an entry
@@ -50,10 +53,15 @@ func (w *yamlWriter) marshal(object map[string]any) ([]byte, error) {
 
 func (w *yamlWriter) writeMap(object map[string]any, depth int) {
 	for _, key := range w.order(object) {
-		members, _ := object[key].(map[string]any)
-		items, _ := object[key].([]any)
+		value := object[key]
+		if text, ok := value.(encodedField); ok {
+			w.out = append(w.out, text...)
+			continue
+		}
+		members, _ := value.(map[string]any)
+		items, _ := value.([]any)
 		if len(members)+len(items) == 0 || depth >= maxYAMLDepth || !w.writeHeading(key, depth) {
-			w.out = append(w.out, w.text(yamlField{depth: depth, key: key, value: object[key]})...)
+			w.out = append(w.out, w.text(yamlField{depth: depth, key: key, value: value})...)
 			continue
 		}
 		w.writeMap(members, depth+1)

@@ -1,0 +1,60 @@
+package gitexport
+
+import (
+	"bytes"
+	"encoding/json"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/go-git/go-git/v5/plumbing/format/packfile"
+	"go.yaml.in/yaml/v2"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+
+	"kuberow/walkthrough/inspect/redact"
+)
+
+// The reference decodes, searches and encodes each version as a whole.
+func TestCachedSectionsChangeNoFile(t *testing.T) {
+	var cache sectionCache
+	r := rand.New(rand.NewPCG(1, 2))
+	parts := []any{nil, "text", map[string]any{}, map[string]any{"password": "hunter-22"},
+		map[string]any{"env": []any{map[string]any{"name": "TOKEN", "value": "hunter-23"}}}}
+	for range 10 {
+		parts = append(parts, randomMap(r, 3))
+	}
+	for range 1000 {
+		stored := map[string]any{"kind": []string{"Pod", "ConfigMap"}[r.IntN(2)]}
+		for _, name := range []string{"metadata", "spec", "status", "data"}[r.IntN(2):] {
+			stored[name] = parts[r.IntN(len(parts))]
+		}
+		value, err := json.Marshal(stored)
+		var whole map[string]any
+		if err != nil || utiljson.Unmarshal(value, &whole) != nil {
+			t.Fatalf("%v is not JSON: %v", stored, err)
+		}
+		wantHides := redact.Credentials(whole, nil, redact.Hide)
+		want, wantErr := yaml.Marshal(whole)
+		object, hides := cache.decode(value, nil)
+		got, err := cache.marshal(object)
+		if err != nil || wantErr != nil || hides != wantHides || !bytes.Equal(got, want) {
+			t.Fatalf("got %t, %v:\n%s\nwant %t, %v:\n%s", hides, err, got, wantHides, wantErr, want)
+		}
+	}
+}
+
+func TestGoGitAppliesTheDeltas(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	from := []byte("first")
+	for range 2000 {
+		to := slices.Clone(from[:min(len(from), 100_000)])
+		for range r.IntN(5) {
+			at := r.IntN(len(to))
+			to = slices.Replace(to, at, min(len(to), at+r.IntN(40)), []byte("\n"+randomText(r, 8))...)
+		}
+		if got, err := packfile.PatchDelta(from, encodeDelta(from, to)); err != nil || !bytes.Equal(got, to) {
+			t.Fatalf("from %q, got %q and %v, want %q", from, got, err, to)
+		}
+		from = to
+	}
+}
