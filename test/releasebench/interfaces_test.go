@@ -11,6 +11,7 @@ import (
 )
 
 const (
+	exportAll     = `kuberow export --git repository`
 	updateAll     = `kuberow replay --update draft.txt`
 	replayAll     = `kuberow replay recorded.txt`
 	labelEveryPod = `UPDATE all_objects SET json = json_set(json, '$.metadata.labels.seen', 'yes') WHERE kind = 'Pod'`
@@ -35,10 +36,11 @@ var interfaces = []struct {
 
 	{"history", cluster, command(`kuberow history --limit -1`), `has $((PODS * 10)) ' pods/'`},
 	{"history-of-one", versions, command(`kuberow history podtemplate/web --limit -1`), `has $((PODS * 10)) web`},
-	{"export", cluster, command(`kuberow export --git repository`),
+	{"export", cluster, command(exportAll),
 		`git -C repository log --oneline >out && has $((PODS * 10)) .`},
-	{"at", cluster, command(`kuberow at $(cat before) -- kuberow kubectl get pods -o yaml`),
-		`has $PODS 'image: nginx:1.27' && ! has 1 nginx:1.28`},
+	{"export-again", cluster, after(exportAll, command(exportAll)), `has 1 ': 0$'`},
+	{"at", cluster, command(`kuberow at $(cat before) -- kuberow kubectl get pods,replicasets -o wide`),
+		`has $PODS Running && has $APPS nginx:1.27 && ! has 1 nginx:1.28`},
 	{"diff", cluster, command(`kuberow diff $(cat before)`), `has $((PODS * 2)) 'app-'`},
 	{"ripple", cluster, command(`kuberow ripple deployment/app-1`), `has 1 'One kubectl apply'`},
 	{"diagnose", cluster, command(`kuberow diagnose; [ $? = 1 ]`), `has 2 '^  Cause'`},

@@ -101,6 +101,14 @@ func command(script string) measurement {
 	}
 }
 
+// after runs a script that is not measured.
+func after(script string, measure measurement) measurement {
+	return func(w workspace) usage {
+		mustRun(w.b, w.shell(script))
+		return measure(w)
+	}
+}
+
 // asClient measures a script that needs a running server.
 func asClient(script string) measurement {
 	return func(w workspace) usage {
