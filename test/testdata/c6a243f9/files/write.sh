@@ -43,6 +43,10 @@ echo 2 >replicas
 kuberow replay --update recording.txt
 cp -R recording.txt shop "$files"
 
+# A golden file of format 4.
+cp "$files/op.sh" "$files/wait.sh" .
+kuberow test --operator 'sh op.sh 2' --only clean --idle 1s --golden "$files/state.yaml" --update -- sh wait.sh
+
 # A class. Ada has an extension for one assignment and a later one for all; Zoë has an override.
 mkdir -p image/bin
 cp "$(command -v busybox)" image/bin

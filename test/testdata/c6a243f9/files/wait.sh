@@ -1,0 +1,1 @@
+until kubectl get secret db; do sleep 1; done
