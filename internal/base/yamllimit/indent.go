@@ -5,7 +5,7 @@ import "sigs.k8s.io/yaml"
 // Indentable reports whether JSON text can be printed with indentation. A long list 1,000 levels down cannot:
 // 1 MB of it needs 1 GB of spaces.
 func Indentable(text []byte) bool {
-	limit := 32<<20 + 16*int64(len(text)) // far above what CRDs and long lists of objects need
+	limit := 32<<20 + 16*int64(len(text))      // far above what CRDs and long lists of objects need
 	if n := int64(len(text)); n*n <= limit/2 { // even if every byte opened a level
 		return true
 	}

@@ -13,41 +13,19 @@ const (
 	copyAll = 0x80 | 0x0f | 0x30
 )
 
-// A run that both objects have must be at least anchorBytes long, and at most searchBytes further on in the base.
-const anchorBytes, searchBytes = 24, 2048
-
-// encodeDelta returns a Git delta that copies the common start and end, and the runs of lines that follow each other in
-// both objects. Versions of one file differ in few places, so that is as small as a general search, and much faster.
-func encodeDelta(from, to []byte) []byte {
+// spliceDelta returns a Git delta that keeps the common start and end, and replaces what is between them. That suits a
+// tree, in which a request usually changes one entry, and is much faster than a search for common blocks.
+func spliceDelta(from, to []byte) []byte {
 	start := commonStart(from, to)
 	end := commonEnd(from[start:], to[start:])
 	delta := binary.AppendUvarint(nil, uint64(len(from)))
 	delta = binary.AppendUvarint(delta, uint64(len(to)))
 	delta = appendCopy(delta, 0, start)
-	rest := to[start : len(to)-end]
-	for offset, next := start, 0; next+anchorBytes <= len(rest); {
-		if i := bytes.Index(from[offset:min(len(from), offset+searchBytes)], rest[next:next+anchorBytes]); i >= 0 {
-			n := commonStart(from[offset+i:], rest[next:])
-			delta = appendCopy(appendInsert(delta, rest[:next]), offset+i, offset+i+n)
-			offset += i + n
-			rest = rest[next+n:]
-			next = 0
-		}
-		line := bytes.IndexByte(rest[next:], '\n')
-		if line < 0 {
-			break
-		}
-		next += line + 1
-	}
-	return appendCopy(appendInsert(delta, rest), len(from)-end, len(from))
-}
-
-func appendInsert(delta, text []byte) []byte {
-	for part := range slices.Chunk(text, maxInsert) {
+	for part := range slices.Chunk(to[start:len(to)-end], maxInsert) {
 		delta = append(delta, byte(len(part)))
 		delta = append(delta, part...)
 	}
-	return delta
+	return appendCopy(delta, len(from)-end, len(from))
 }
 
 func appendCopy(delta []byte, start, end int) []byte {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/idxfile"
+	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	gitbinary "github.com/go-git/go-git/v5/utils/binary"
 )
 
@@ -57,7 +58,7 @@ func (p *pack) add(kind plumbing.ObjectType, content []byte, names ...string) pl
 	p.has[hash] = true
 	added := base{content: content, offset: p.data.Len()}
 	// The writes below cannot fail, because they go to memory.
-	if from, delta := p.delta(content, names); delta != nil {
+	if from, delta := p.delta(kind, content, names); delta != nil {
 		added.depth = from.depth + 1
 		p.writeHeader(plumbing.OFSDeltaObject, len(delta))
 		_ = gitbinary.WriteVariableWidthInt(&p.data, int64(added.offset-from.offset))
@@ -85,10 +86,14 @@ func hashOf(kind plumbing.ObjectType, content []byte) plumbing.Hash {
 }
 
 // delta returns nil if the object is better stored whole.
-func (p *pack) delta(content []byte, names []string) (base, []byte) {
+func (p *pack) delta(kind plumbing.ObjectType, content []byte, names []string) (base, []byte) {
+	difference := packfile.DiffDelta
+	if kind == plumbing.TreeObject {
+		difference = spliceDelta
+	}
 	for _, name := range names {
 		if from, ok := p.bases[name]; ok && from.depth < maxDeltaDepth {
-			if delta := encodeDelta(from.content, content); len(delta) < len(content) {
+			if delta := difference(from.content, content); len(delta) < len(content) {
 				return from, delta
 			}
 		}

@@ -16,7 +16,7 @@ import (
 var sectionNames = []string{"metadata", "spec"}
 
 // maxSectionBytes counts JSON. The decoded sections take about ten times as much.
-const maxSectionBytes = 2 << 20
+const maxSectionBytes = 6 << 20
 
 // A sectionCache decodes and encodes objects with one redact.Known. The zero value is ready to use.
 type sectionCache struct {

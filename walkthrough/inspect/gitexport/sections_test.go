@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"math/rand/v2"
-	"slices"
 	"testing"
 
-	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"go.yaml.in/yaml/v2"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
@@ -40,21 +38,5 @@ func TestCachedSectionsChangeNoFile(t *testing.T) {
 		if err != nil || wantErr != nil || hides != wantHides || !bytes.Equal(got, want) {
 			t.Fatalf("got %t, %v:\n%s\nwant %t, %v:\n%s", hides, err, got, wantHides, wantErr, want)
 		}
-	}
-}
-
-func TestGoGitAppliesTheDeltas(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
-	from := []byte("first")
-	for range 2000 {
-		to := slices.Clone(from[:min(len(from), 100_000)])
-		for range r.IntN(5) {
-			at := r.IntN(len(to))
-			to = slices.Replace(to, at, min(len(to), at+r.IntN(40)), []byte("\n"+randomText(r, 8))...)
-		}
-		if got, err := packfile.PatchDelta(from, encodeDelta(from, to)); err != nil || !bytes.Equal(got, to) {
-			t.Fatalf("from %q, got %q and %v, want %q", from, got, err, to)
-		}
-		from = to
 	}
 }

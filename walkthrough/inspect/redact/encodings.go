@@ -110,8 +110,9 @@ func nextBase64(text string) (start, end int) {
 	return -1, -1
 }
 
-// isDigest reports whether a run has only lowercase hexadecimal digits, which encode no word of a Secret or a key.
-func isDigest(run string) bool { return strings.TrimLeft(run, "0123456789abcdef") == "" }
+// isDigest reports whether a run has only lowercase hexadecimal digits and slashes, as in a container's ID. They
+// encode no word of a Secret or a key.
+func isDigest(run string) bool { return strings.TrimLeft(run, "0123456789abcdef/") == "" }
 
 func base64End(text string, i int) int {
 	for i < len(text) && inBase64Alphabet[text[i]] {
