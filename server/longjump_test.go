@@ -5,6 +5,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -116,5 +117,32 @@ func TestAJumpEndsWithItsCommand(t *testing.T) {
 	left, _ := filepath.Glob(filepath.Join(dir, ".clock-*"))
 	if err := db.GetContext(t.Context(), &gone, `SELECT sum(gone) FROM clock_step`); err != nil || gone != 60 || left != nil {
 		t.Errorf("the clock went %d seconds, and left %q: %v", gone, left, err)
+	}
+}
+
+func TestAJumpEndsWithItsServer(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	running, err := startSeeded(t, dir, "jump")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stop := sync.OnceValue(running.Stop)
+	err = datadir.ClockWithProgress(t.Context(), dir, 100_000*time.Hour, io.Discard, func(gone time.Duration) {
+		if gone > 0 {
+			_ = stop() // checked below
+		}
+	})
+	if err == nil || stop() != nil {
+		t.Fatalf("the jump returned %v, and the server %v", err, stop())
+	}
+	db, err := datadir.OpenToRead(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = db.Close() }()
+	var left int64
+	if err := db.GetContext(t.Context(), &left, `SELECT sum(seconds - gone) FROM clock_step`); err != nil || left != 0 {
+		t.Errorf("the next server would go on for %d seconds: %v", left, err)
 	}
 }

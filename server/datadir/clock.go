@@ -80,6 +80,12 @@ func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64, pr
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	var gone int64 // an interrupted query leaves the last value
+	stop := func(cause error) error {
+		_, err := db.Exec(`UPDATE clock_step SET seconds = gone WHERE id = ?`, id)
+		stopped := fmt.Errorf("interrupted after advancing the clock by %s of %s",
+			time.Duration(gone)*time.Second, time.Duration(seconds)*time.Second)
+		return errors.Join(stopped, cause, err)
+	}
 	server := watchdog{dir: dir}
 	for asked := time.Now(); ; {
 		var began bool
@@ -93,8 +99,7 @@ func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64, pr
 		case gone >= seconds:
 			return nil
 		case ctx.Err() != nil:
-			_, err := db.Exec(`UPDATE clock_step SET seconds = gone WHERE id = ?`, id)
-			return errors.Join(fmt.Errorf("interrupted after advancing the clock by %s of %s", time.Duration(gone)*time.Second, time.Duration(seconds)*time.Second), err)
+			return stop(nil)
 		case !began && time.Since(asked) > unheard:
 			if _, err := db.Exec(`DELETE FROM clock_step WHERE id = ? AND began IS NULL`, id); err != nil {
 				return fmt.Errorf("cancel the clock step: %w", err)
@@ -102,8 +107,7 @@ func moveForward(ctx context.Context, dir string, db *sqlx.DB, seconds int64, pr
 			return fmt.Errorf("no server responded; start one with %s (--clock sets its initial time)", StartCommand(dir))
 		case began:
 			if err := server.check(gone); err != nil {
-				left := time.Duration(seconds-gone) * time.Second
-				return fmt.Errorf("the clock will advance by the remaining %s after a restart: %w", left, err)
+				return stop(err)
 			}
 		}
 		select {
