@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/clusterenv"
+	"kuberow/internal/base/dbfile"
 	"kuberow/server"
 	"kuberow/server/datadir"
 )
@@ -54,11 +54,11 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	if err := warnAboutMoment(c, dir, m, command); err != nil {
 		return err
 	}
-	temporary, err := os.MkdirTemp("", "kuberow-at-")
+	temporary, remove, err := dbfile.Temporary()
 	if err != nil {
 		return fmt.Errorf("create a temporary directory: %w", err)
 	}
-	defer os.RemoveAll(temporary)
+	defer remove()
 	if err := datadir.ForkWithHistory(ctx, dir, temporary, m.Revision); err != nil {
 		return err
 	}

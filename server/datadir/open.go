@@ -159,11 +159,10 @@ func openUpgraded(ctx context.Context, original database, params string) (databa
 
 // TemporaryUpgrade writes a copy of a database with the current schema and views. The caller must remove it.
 func TemporaryUpgrade(ctx context.Context, path string) (copied string, remove func(), err error) {
-	dir, err := os.MkdirTemp("", "kuberow-read-")
+	dir, remove, err := dbfile.Temporary()
 	if err != nil {
 		return "", nil, err
 	}
-	remove = func() { _ = os.RemoveAll(dir) }
 	copied = filepath.Join(dir, "cluster.db")
 	if err := upgradedCopy(ctx, path, copied); err != nil {
 		remove()
@@ -188,11 +187,11 @@ func upgrade(ctx context.Context, path string) error {
 
 // Upgraded returns the content of a database file with the current schema and views.
 func Upgraded(ctx context.Context, content []byte) ([]byte, error) {
-	dir, err := os.MkdirTemp("", "kuberow-read-")
+	dir, remove, err := dbfile.Temporary()
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(dir)
+	defer remove()
 	path := filepath.Join(dir, "cluster.db")
 	if err := os.WriteFile(path, content, 0o600); err != nil {
 		return nil, err

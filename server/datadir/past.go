@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -31,11 +30,10 @@ func OpenAt(ctx context.Context, dir string, revision int64) (*sqlx.DB, error) {
 		return nil, err
 	}
 	defer func() { _ = source.Close() }()
-	temporary, err := os.MkdirTemp("", "kuberow-read-")
+	temporary, remove, err := dbfile.Temporary()
 	if err != nil {
 		return nil, err
 	}
-	remove := func() { _ = os.RemoveAll(temporary) }
 	path := filepath.Join(temporary, "cluster.db")
 	var db database
 	if err = CopyAt(ctx, source.path, path, revision, nil); err == nil {

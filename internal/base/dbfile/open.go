@@ -131,11 +131,10 @@ func denied(uri string) bool {
 
 // copyWithWAL copies a database and its WAL to a temporary directory, where SQLite can rebuild the WAL index.
 func copyWithWAL(path string) (uri string, release func(), err error) {
-	dir, err := os.MkdirTemp("", "kuberow-read-")
+	dir, release, err := Temporary()
 	if err != nil {
 		return "", nil, err
 	}
-	release = func() { _ = os.RemoveAll(dir) }
 	copied := filepath.Join(dir, "cluster.db")
 	if err := errors.Join(copyBytes(path, copied), copyBytes(walOf(path), copied+"-wal")); err != nil {
 		release()

@@ -50,3 +50,14 @@ func (s *Scratch) RemoveAbandoned() {
 		}
 	}
 }
+
+// Temporary returns a private directory for a copy of a database. A copy holds Secrets, so it first removes those of
+// killed processes.
+func Temporary() (dir string, remove func(), err error) {
+	s, err := NewScratch(os.TempDir(), "kuberow-read-")
+	if err != nil {
+		return "", nil, err
+	}
+	s.RemoveAbandoned()
+	return s.Dir, s.Remove, nil
+}
