@@ -73,10 +73,19 @@ func printHistory(c *cobra.Command, db *sqlx.DB, f ripple.Filter, diff, follow b
 	form := ripple.Form{Fields: diff, One: f.Key != "", Width: screen.Of(c.OutOrStdout()).Width}
 	statements := prepared.On(db)
 	defer statements.Close()
+	// One more row than the default shows that there are earlier ones.
+	hasDefaultLimit := !c.Flags().Changed("limit")
+	if hasDefaultLimit {
+		f.Limit++
+	}
 	for first := true; ; first = false {
 		rows, err := ripple.Changes(c.Context(), db, f)
 		if err != nil {
 			return err
+		}
+		if hasDefaultLimit && len(rows) == f.Limit {
+			rows = rows[1:]
+			printNotices(c, []string{"earlier changes are not shown; add --limit -1, or a filter such as --by you"})
 		}
 		if first && len(rows) == 0 && !follow {
 			return errors.New("no matching changes in the retained history; try kuberow history without filters")

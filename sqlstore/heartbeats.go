@@ -12,15 +12,15 @@ import (
 // heartbeats alone. A compaction can therefore name a second, older revision (Compact.History). The sweep deletes
 // everything that was replaced up to there, and from there to compact_revision only heartbeats.
 
-// heartbeat is the condition that a request only shows that its client is alive: the renewal of any Lease, or the
+// Heartbeat is the SQL condition that a request only shows that its client is alive: the renewal of any Lease, or the
 // status report of a kubelet. kubectl's requests have a command.
-const heartbeat = `(command = '' AND verb IN ('update', 'patch') AND (key GLOB '/registry/leases/*'
+const Heartbeat = `(command = '' AND verb IN ('update', 'patch') AND (key GLOB '/registry/leases/*'
 	OR key GLOB '/registry/minions/*' AND path GLOB '*/status' AND user GLOB 'system:node:*'))`
 
 // OnlyHeartbeatsAfter reports whether no later revision has written anything else.
 func (s *Store) OnlyHeartbeatsAfter(ctx context.Context, revision int64) (only bool, err error) {
 	const query = `SELECT NOT EXISTS (SELECT 1 FROM request WHERE revision > ? AND key NOT GLOB '/kuberow/*' AND NOT ` +
-		heartbeat + `)`
+		Heartbeat + `)`
 	err = s.query(ctx, "find recent writes", func(c *conn) error { return c.get(query, []any{revision}, &only) })
 	return only, err
 }
@@ -33,7 +33,7 @@ const heartbeatsKept = 10_000
 // gathered.
 func (s *Store) staleHeartbeats(ctx context.Context, compact int64) (revision int64, err error) {
 	const query = `WITH old (revision) AS (
-			SELECT revision FROM request WHERE revision > ?1 AND ` + heartbeat + ` AND NOT ` + dbfile.IsLab + `
+			SELECT revision FROM request WHERE revision > ?1 AND ` + Heartbeat + ` AND NOT ` + dbfile.IsLab + `
 				AND at < (SELECT at - 3600e9 FROM request WHERE revision = (SELECT max(revision) FROM request))
 			ORDER BY revision DESC)
 		SELECT iif(count(*) > ?2 + ?2 / 10, (SELECT revision FROM old ORDER BY revision DESC LIMIT 1 OFFSET ?2), 0)
@@ -57,7 +57,7 @@ func oldestRevision(c *conn, compact int64) (revision int64, err error) {
 // HistoryRevision returns the value of Compact.History that keeps about keep, not counting heartbeats at all.
 func (s *Store) HistoryRevision(ctx context.Context, keep Retention) (int64, error) {
 	const query = `SELECT revision, ` + storedBytes + ` FROM request
-		WHERE revision > ? AND revision < ? AND NOT ` + heartbeat + ` ORDER BY revision DESC LIMIT ?`
+		WHERE revision > ? AND revision < ? AND NOT ` + Heartbeat + ` ORDER BY revision DESC LIMIT ?`
 	var oldest int64
 	err := s.query(ctx, "read retention", func(c *conn) (err error) {
 		oldest, err = oldestRevision(c, s.CompactRevision())
@@ -102,7 +102,7 @@ func (tx *Tx) sweepHeartbeats(after int64, limit int) (int, error) {
 		}
 		var wrote int64
 		err = tx.s.writer.get(`DELETE FROM kv WHERE id = ?1
-			AND 3 = (SELECT count(*) FROM request WHERE key = kv.key AND `+heartbeat+` AND revision IN (
+			AND 3 = (SELECT count(*) FROM request WHERE key = kv.key AND `+Heartbeat+` AND revision IN (
 				?2, kv.mod_revision,
 				(SELECT max(mod_revision) FROM kv AS old WHERE old.key = kv.key AND old.mod_revision < kv.mod_revision)))
 			AND NOT EXISTS (SELECT 1 FROM request WHERE cause_revision = kv.mod_revision AND cause_revision <> 0)

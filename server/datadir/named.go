@@ -13,6 +13,7 @@ import (
 	"kuberow/api/crd"
 	"kuberow/api/kinds"
 	"kuberow/api/kinds/builtin"
+	"kuberow/sqlstore"
 )
 
 // Kind finds a kind that is stored, by what kubectl calls it: plural, singular or short name, with ".group" where two groups share it.
@@ -58,13 +59,18 @@ func KeyOf(ctx context.Context, db *sqlx.DB, namespace, object string) (string, 
 	return r.Key(namespace, name), nil
 }
 
-// NewestRevision is the revision of an object's newest row, also when it is gone.
+// NewestRevision is the revision of an object's newest row, also when it is gone. For a Node, it passes over the
+// periodic status reports.
 func NewestRevision(ctx context.Context, db *sqlx.DB, namespace, object string) (revision int64, err error) {
 	key, err := KeyOf(ctx, db, namespace, object)
 	if err != nil {
 		return 0, err
 	}
-	if err := db.GetContext(ctx, &revision, `SELECT coalesce(max(mod_revision), 0) FROM kv WHERE key = ?`, key); err != nil {
+	const query = `SELECT coalesce((SELECT mod_revision FROM kv WHERE key = ?1 AND NOT EXISTS (
+			SELECT * FROM request WHERE id = request_id AND key GLOB '/registry/minions/*' AND cause_revision = 0
+				AND ` + sqlstore.Heartbeat + `)
+			ORDER BY mod_revision DESC LIMIT 1), (SELECT max(mod_revision) FROM kv WHERE key = ?1), 0)`
+	if err := db.GetContext(ctx, &revision, query, key); err != nil {
 		return 0, fmt.Errorf("look up %s: %w", object, err)
 	}
 	if revision == 0 {
