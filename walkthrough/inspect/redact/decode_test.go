@@ -31,7 +31,8 @@ func TestDecodeForSearchAgreesWithPackageJSON(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range 5000 {
 		text := randomJSON(r, 4)
-		if at := r.IntN(len(text) + 1); i%2 == 0 {
+		if i%2 == 0 {
+			at := r.IntN(len(text) + 1)
 			text = text[:at] + []string{"", "}", "]", ",", " 1", `"`}[r.IntN(6)] + text[min(len(text), at+r.IntN(3)):]
 		}
 		got, isJSON := decodeForSearch(text)
