@@ -2,13 +2,13 @@ package sqlstore
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/jmoiron/sqlx"
 
-	"fmt"
 	"kuberow/internal/base/dbfile"
 )
 

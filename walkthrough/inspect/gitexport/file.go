@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"regexp"
 	"strconv"
 	"strings"
@@ -12,7 +13,6 @@ import (
 
 	"kuberow/internal/base/yamllimit"
 	"kuberow/walkthrough/inspect/redact"
-	"maps"
 )
 
 const (

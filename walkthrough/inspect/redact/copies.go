@@ -4,11 +4,11 @@ package redact
 // Unlike a message, such text configures a program, so what only resembles a value must stay as it is.
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
 
-	"bytes"
 	"kuberow/internal/base/lazyregexp"
 	"kuberow/internal/base/textmask"
 )

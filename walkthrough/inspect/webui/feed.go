@@ -216,6 +216,7 @@ func (p *Page) serveFeed(w http.ResponseWriter, req *http.Request) {
 	defer p.logs.look()()
 	var shown []byte
 	var server serverState
+	var first int64
 	for {
 		logs, changed := p.logs.now()
 		if !bytes.Equal(logs, shown) {
@@ -225,10 +226,10 @@ func (p *Page) serveFeed(w http.ResponseWriter, req *http.Request) {
 		c, grown := p.feed.since(after, server)
 		if c != nil {
 			c.Asks = p.sql != nil
-			var err error
-			if c.Compact, err = firstRevision(req.Context(), p.store); err != nil {
-				return
+			if now, err := firstRevision(req.Context(), p.store); err == nil { // the file may be gone, which c reports
+				first = now
 			}
+			c.Compact = first
 			text, err := json.Marshal(c)
 			if err != nil {
 				return

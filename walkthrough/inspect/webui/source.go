@@ -1,14 +1,15 @@
 package webui
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"sync/atomic"
 	"time"
 
 	"github.com/jmoiron/sqlx"
 
-	"cmp"
 	"kuberow/internal/base/dbfile"
 	"kuberow/server/datadir"
 	"kuberow/sqlstore"
@@ -31,8 +32,11 @@ type storeSource struct{ *sqlstore.Store }
 func (s storeSource) keysAt(ctx context.Context, prefix string, revision int64) ([]sqlstore.KV, error) {
 	query := sqlstore.Query{From: prefix, To: sqlstore.PrefixEnd(prefix), Revision: revision, KeysOnly: true}
 	page, err := s.Range(ctx, query)
-	if code := sqlstore.CodeOf(err); code == sqlstore.CodeCompacted || code == sqlstore.CodeFuture {
-		return keysInHistory(ctx, s.Reader(), prefix, revision) // the timeline reaches further back than the API
+	switch sqlstore.CodeOf(err) {
+	case sqlstore.CodeCompacted: // the timeline reaches further back than the API
+		return keysInHistory(ctx, s.Reader(), prefix, revision)
+	case sqlstore.CodeFuture:
+		return nil, &problem{http.StatusGone, err.Error()}
 	}
 	return page.Rows, err
 }
