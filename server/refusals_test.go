@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -40,12 +41,21 @@ func TestOnlyDefiniteRefusalsOfKnownUsersAreRows(t *testing.T) {
 
 func TestAnOperatorsRefusalJoinsTheCommandThatItSaw(t *testing.T) {
 	t.Parallel()
+	t.Run("as an event", func(t *testing.T) { refuseAChild(t, true) })
+	t.Run("in the initial list", func(t *testing.T) { refuseAChild(t, false) })
+}
+
+func refuseAChild(t *testing.T, asEvent bool) {
 	m := startMonitored(t)
-	watch, err := m.maps.Watch(t.Context(), metav1.ListOptions{FieldSelector: "metadata.name=owner"})
-	must(t, err)
-	defer watch.Stop()
+	options := metav1.ListOptions{FieldSelector: "metadata.name=owner"}
+	if asEvent {
+		options.ResourceVersion = strconv.FormatInt(m.Store().Revision(), 10)
+	}
 	owner, err := m.create("owner")
 	must(t, err)
+	watch, err := m.maps.Watch(t.Context(), options)
+	must(t, err)
+	defer watch.Stop()
 	<-watch.ResultChan()
 	child := &corev1.Service{ObjectMeta: metav1.ObjectMeta{GenerateName: "child-", OwnerReferences: []metav1.OwnerReference{
 		*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("ConfigMap")),

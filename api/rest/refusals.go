@@ -77,7 +77,7 @@ func (o *op) refused() *refusals.Write {
 		tried.Kind = o.Resource.Kind
 		tried.Verb = o.Verb
 		tried.Subresource = o.Subresource
-		w.Request.Cause = o.rest.causes.Infer(o.Ctx, client, tried)
+		w.Request.Cause = o.rest.causes.Infer(context.WithoutCancel(o.Ctx), client, tried) // the request has ended
 	}
 	return w
 }
