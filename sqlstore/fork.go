@@ -121,7 +121,7 @@ func (o *original) copy(ctx context.Context, tx *sqlx.Tx) error {
 	return err
 }
 
-// copyDerived copies the rows of the keys in main.live. Copying a whole table is about ten times as fast per row,
+// copyDerived copies the rows of the keys in main.live. Copying a whole table is faster per row,
 // because SQLite need not decode or sort anything. So if most rows are wanted, it deletes the others afterwards.
 func copyDerived(ctx context.Context, tx *sqlx.Tx, table string) error {
 	var whole bool

@@ -59,7 +59,7 @@ func KeyOf(ctx context.Context, db *sqlx.DB, namespace, object string) (string, 
 	return r.Key(namespace, name), nil
 }
 
-// NewestRevision is the revision of an object's newest row, also when it is gone. For a Node, it passes over the
+// NewestRevision is the revision of an object's newest row, even if it is deleted. For a Node, it skips the
 // periodic status reports.
 func NewestRevision(ctx context.Context, db *sqlx.DB, namespace, object string) (revision int64, err error) {
 	key, err := KeyOf(ctx, db, namespace, object)

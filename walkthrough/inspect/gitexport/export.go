@@ -176,11 +176,7 @@ func (e *exporter) read(ctx context.Context, db *sqlx.DB, query string, args ...
 	if compacted > e.revision {
 		return nil, errCompacted
 	}
-	return slices.DeleteFunc(rows, func(r row) bool {
-		event := r.Resource == "events" && (r.Group == "" || r.Group == "events.k8s.io")
-		lease := r.Resource == "leases" && r.Group == "coordination.k8s.io"
-		return redact.IsSecret(r.Key) || !e.IncludeEvents && (event || lease)
-	}), nil
+	return slices.DeleteFunc(rows, func(r row) bool { return redact.IsSecret(r.Key) }), nil
 }
 
 // errCompacted means that the server may have deleted rows before the export read them.

@@ -15,7 +15,7 @@ import (
 // because what is hidden in one does not depend on the rest of the object.
 var sectionNames = []string{"metadata", "spec"}
 
-// maxSectionBytes counts JSON. The decoded sections take about ten times as much.
+// maxSectionBytes counts JSON. The decoded sections take several times as much.
 const maxSectionBytes = 6 << 20
 
 // A sectionCache decodes and encodes objects with one redact.Known. The zero value is ready to use.

@@ -49,7 +49,7 @@ func (o opaque) MarshalJSON() ([]byte, error) {
 	return json.Marshal(v)
 }
 
-// decodeForSearch decodes like package json with UseNumber, except for opaqueFields. It is several times as fast.
+// decodeForSearch decodes like package json with UseNumber, except for opaqueFields.
 func decodeForSearch(text string) (v any, isJSON bool) {
 	d := newDecoder([]byte(text))
 	v, err := decodeValue(d, false)

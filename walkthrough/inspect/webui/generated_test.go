@@ -160,7 +160,7 @@ func historyWithHeartbeats(t *testing.T, thin bool) *sqlstore.Store {
 		t.Fatal(err)
 	}
 	if thin {
-		applyCompaction(t, store, &sqlstore.Compact{Revision: store.Revision(), History: new(int64(0))})
+		applyCompaction(t, store, &sqlstore.Compact{Revision: store.Revision() - 1, History: new(int64(0))})
 	}
 	return store
 }
