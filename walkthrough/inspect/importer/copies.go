@@ -19,7 +19,8 @@ import (
 	"kuberow/walkthrough/inspect/redact"
 )
 
-// secretValues has the values of the source's Secrets, and the names that must stay visible. It is never stored.
+// secretValues has the source's Secret values and other credentials, and the names that must stay visible. It is never
+// stored.
 type secretValues struct {
 	mu    sync.RWMutex
 	known redact.Known
@@ -45,6 +46,18 @@ func (s *secretValues) learn(o *object) {
 	}
 	for key, value := range secret.StringData {
 		s.known.AddSecret(key, value)
+	}
+}
+
+// learnCredentials takes values that were recognized outside Secrets, so that none is hidden in one place and shown in
+// another. Recognition can be wrong, so a word that other settings have by chance is left out.
+func (s *secretValues) learnCredentials(values []string) {
+	for _, value := range values {
+		if !redact.IsPlainWord(value) && standInNumber(value) == 0 {
+			s.mu.Lock()
+			s.known.AddSecret("", value)
+			s.mu.Unlock()
+		}
 	}
 }
 
@@ -106,7 +119,7 @@ func (c *Copy) hideCopiesInLog(name string, log []byte) (hidden []byte) {
 	return hidden
 }
 
-// relearnSecrets reads the Secrets before a recording continues, because its watchers list in no particular order.
+// relearnSecrets reads the credentials before a recording continues, because its watchers list in no particular order.
 func (c *Copy) relearnSecrets(ctx context.Context, db *sqlx.DB) error {
 	if c.options.Secrets {
 		return nil
@@ -115,17 +128,17 @@ func (c *Copy) relearnSecrets(ctx context.Context, db *sqlx.DB) error {
 		return fmt.Errorf("read the names of objects: %w", err)
 	}
 	for _, f := range c.feeds {
-		if f.groupKind() != secretKind {
-			continue
-		}
-		secrets := *f // the watcher must still list them
-		err := c.options.Source.list(ctx, &secrets, func(raw dump.Object) error {
-			if o, err := parse(raw); err == nil {
+		unwatched := *f // the watcher must still list them
+		err := c.options.Source.list(ctx, &unwatched, func(raw dump.Object) error {
+			if o, err := parse(raw); err == nil && f.groupKind() == secretKind {
 				c.secrets.learn(o)
+			} else if err == nil {
+				_, credentials := new(standIns).hide(o, nil)
+				c.secrets.learnCredentials(credentials)
 			}
 			return nil
 		})
-		if err != nil && !apierrors.IsForbidden(err) {
+		if err != nil && !apierrors.IsForbidden(err) && f.groupKind() == secretKind { // a watcher reports the others
 			return fmt.Errorf("list %s in %s: %w", f, c.origin(), err)
 		}
 	}

@@ -75,3 +75,28 @@ func TestCopiesOfSecretsAcrossAStop(t *testing.T) {
 	put("ConfigMap", "p", `data: {a: Damson7}`)
 	c.await(values, first+",hidden-3")
 }
+
+// No Secret has the password any more, so only the URL tells what it is.
+func TestCopiesOfARotatedPassword(t *testing.T) {
+	const values = `SELECT concat_ws(' ', value ->> '$.data.copy', value ->> '$.data.url', value ->> '$.data.user')
+		FROM kv WHERE key GLOB '/registry/configmaps/default/?' OR key GLOB '/registry/pods/*' ORDER BY key, id`
+	source := serve(t, t.TempDir())
+	put := func(name, data string) {
+		source.do("PATCH", "/api/v1/namespaces/default/configmaps/"+name,
+			fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}, data: {%s}}`, name, data))
+	}
+	put("a", `copy: Quince7, user: admin`)
+	put("b", `copy: Quince7, url: "db://u:Quince7@h"`)
+	imported, _ := runImport(t, Options{Source: source.source()})
+	c := serve(t, imported.options.DataDir)
+	const first = "hidden-1 admin,hidden-1 db://u:hidden-1@h"
+	if got := c.query(values); got != first {
+		t.Fatalf("got %q, want %q", got, first)
+	}
+	resumed, err := Reopen(t.Context(), Options{Source: source.source(), DataDir: c.DataDir(), Log: io.Discard})
+	must(t, err)
+	defer record(t, resumed, c)()
+	c.await(`SELECT ended IS NULL FROM import_gaps WHERE resource = '*'`, "0")
+	put("c", `copy: Quince7, url: "db://u:admin@h", user: admin`)
+	c.await(values, first+",hidden-1 db://u:hidden-2@h admin")
+}

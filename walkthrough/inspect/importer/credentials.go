@@ -32,13 +32,13 @@ type standIns struct {
 	claimed map[string]bool
 }
 
-// hide returns an object with stand-ins for its credentials, and for the known values, if any.
-func (s *standIns) hide(o *object, known *redact.Known) []byte {
-	position := -1
-	return known.CredentialsInJSON(o.json, func(_, value string) string {
-		position++
-		return s.of(value, o.uid, position)
+// hide returns an object with stand-ins for its credentials, and for the known values, if any. values has what it hid.
+func (s *standIns) hide(o *object, known *redact.Known) (hidden []byte, values []string) {
+	hidden = known.CredentialsInJSON(o.json, func(_, value string) string {
+		values = append(values, value)
+		return s.of(value, o.uid, len(values)-1)
 	})
+	return hidden, values
 }
 
 func (s *standIns) of(value string, uid types.UID, position int) string {

@@ -28,12 +28,14 @@ func (c *Copy) removeSecretValues(o *object) error {
 		c.report.add("Embedded Secrets left out; --include-secret-values keeps them", o.String())
 	}
 	c.secrets.mu.RLock()
-	defer c.secrets.mu.RUnlock()
 	var known *redact.Known
 	if !c.Stopped.IsZero() { // the stored stand-ins are paired by position, which needs a single pass
 		known = &c.secrets.known
 	}
-	c.replaceJSON(o, c.standIns.hide(o, known))
+	hidden, credentials := c.standIns.hide(o, known)
+	c.secrets.mu.RUnlock()
+	c.secrets.learnCredentials(credentials)
+	c.replaceJSON(o, hidden)
 	return nil
 }
 
