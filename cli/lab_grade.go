@@ -94,6 +94,7 @@ func (o *gradeOptions) run(c *cobra.Command, args []string) error {
 	}
 	var feedback *lab.FeedbackFolder
 	if o.feedback != "" {
+		grading.Feedback = !o.releaseHidden
 		if feedback, err = l.OpenFeedback(o.feedback, args[1], grading.Cache); err != nil {
 			return err
 		}

@@ -25,7 +25,7 @@ func (l *Lab) hasTwoQueries() bool {
 // learnPublicRows runs the students' check on one graded submission, because only its result shows which rows it has.
 func (l *Lab) learnPublicRows(c *Class, g Grading, check func(file string) ([]verdict, error)) error {
 	sample := c.sample()
-	if !g.forFeedback || !l.hasTwoQueries() || sample.Results == nil {
+	if !g.Feedback || !l.hasTwoQueries() || sample.Results == nil {
 		return nil
 	}
 	verdicts, err := check(sample.File)
@@ -37,7 +37,7 @@ func (l *Lab) learnPublicRows(c *Class, g Grading, check func(file string) ([]ve
 }
 
 // Hide keeps from the students' feedback the hidden criteria, and the rows of a query that their check does not return.
-// The class must come from [Lab.GradeWith]. If the check failed, no row is shown, and [Class.Err] reports that.
+// The class must come from grading with Feedback. If the check failed, no row is shown, and [Class.Err] reports that.
 func (l *Lab) Hide(c *Class) {
 	for _, r := range c.sample().Results {
 		i := slices.IndexFunc(l.criteria, func(c criteria.Criterion) bool { return c.Name == r.Criterion })

@@ -18,7 +18,7 @@ func TestFeedbackHasOnlyTheRowsThatTheCheckReturns(t *testing.T) {
 		if check != "" {
 			l.files["check.sql"] = []byte(check)
 		}
-		class, err := l.GradeWith(t.Context(), dir, Grading{Timeout: 10 * time.Minute})
+		class, err := l.GradeWith(t.Context(), dir, Grading{Timeout: 10 * time.Minute, Feedback: true})
 		must(t, err)
 		l.Hide(class)
 		expectText(t, check, fmt.Sprint(class.hidden, class.Err()), want)
@@ -29,7 +29,7 @@ func TestFeedbackOnAClusterHasOnlyTheRowsThatTheCheckReturns(t *testing.T) {
 	l := mustOpen(t, "testdata/scale")
 	l.files["grade.sql"] = []byte("SELECT 'a' AS criterion, 1 AS points UNION ALL SELECT 'b', 1")
 	l.files["check.sql"] = []byte("SELECT 'a' AS criterion, 1 AS points, 'b' AS hint")
-	class, err := l.GradeWith(t.Context(), "testdata/ada.handin", Grading{Timeout: 10 * time.Minute})
+	class, err := l.GradeWith(t.Context(), "testdata/ada.handin", Grading{Timeout: 10 * time.Minute, Feedback: true})
 	must(t, err)
 	l.Hide(class)
 	expectText(t, "hidden", fmt.Sprint(class.hidden, class.Err()), "[b] <nil>")

@@ -26,8 +26,7 @@ type Grading struct {
 	Students    Students
 	Deadline    time.Time // for commits
 	LatePenalty float64   // in percent for each day
-
-	forFeedback bool // [Lab.Hide] may follow
+	Feedback    bool      // the students will see the results, after [Lab.Hide]
 }
 
 // Grade grades the submissions in a file, folder or archive, each within a time limit.
@@ -38,6 +37,5 @@ func (l *Lab) Grade(ctx context.Context, path string, each time.Duration) (*Clas
 
 // GradeWith is [Lab.Grade] with the teacher's choices. It checks the decisions first, and [Lab.Decide] applies them.
 func (l *Lab) GradeWith(ctx context.Context, path string, g Grading) (*Class, error) {
-	g.forFeedback = true
 	return l.gradeClass(ctx, path, g)
 }
