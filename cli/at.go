@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -9,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jmoiron/sqlx"
 	"github.com/spf13/cobra"
 
 	"kuberow/internal/base/clusterenv"
@@ -47,7 +47,7 @@ REVISION_OR_TIME is ` + moments + `.`,
 // runAt serves the moment while the command runs, out of a directory that nobody else sees.
 func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 	ctx := c.Context()
-	m, err := momentOf(ctx, dir, text)
+	m, err := momentOf(c, dir, text)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func runAt(c *cobra.Command, dir, keys, text string, command []string) error {
 		return fmt.Errorf("create a temporary directory: %w", err)
 	}
 	defer remove()
-	if err := datadir.ForkWithHistory(ctx, dir, temporary, m.Revision); err != nil {
+	if err := datadir.ForkWithHistory(ctx, dir, temporary, m); err != nil {
 		return err
 	}
 	config := server.DefaultConfig()
@@ -99,13 +99,19 @@ func warnAboutMoment(c *cobra.Command, dir string, m datadir.Moment, command []s
 	return err
 }
 
-func momentOf(ctx context.Context, dir, text string) (datadir.Moment, error) {
+func momentOf(c *cobra.Command, dir, text string) (datadir.Moment, error) {
 	db, err := datadir.OpenToRead(dir)
 	if err != nil {
 		return datadir.Moment{}, err
 	}
 	defer db.Close()
-	return datadir.MomentOf(ctx, db, text)
+	return momentIn(c, db, text)
+}
+
+func momentIn(c *cobra.Command, db *sqlx.DB, text string) (datadir.Moment, error) {
+	m, err := datadir.MomentOf(c.Context(), db, text)
+	printNotices(c, []string{m.Notice})
+	return m, err
 }
 
 // ago is an argument such as -5m.

@@ -65,12 +65,12 @@ func (o *diagnoseOptions) run(c *cobra.Command, db *sqlx.DB, args []string) erro
 	var periods []importgaps.Period
 	needsCopy := o.at != "now"
 	if needsCopy {
-		moment, err := datadir.MomentOf(ctx, db, o.at)
+		moment, err := momentIn(c, db, o.at)
 		if err != nil {
 			return err
 		}
 		periods = append(periods, importgaps.Period{From: moment.Wanted, To: moment.Wanted})
-		if db, err = datadir.OpenAt(ctx, o.dir, moment.Revision); err != nil {
+		if db, err = datadir.OpenAt(ctx, o.dir, moment); err != nil {
 			return err
 		}
 		defer func() { _ = db.Close() }()

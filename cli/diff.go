@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -44,7 +43,7 @@ FROM and TO are each ` + moments + `.`,
 				return err
 			}
 			defer db.Close()
-			between, periods, err := diffRevisions(ctx, db, points)
+			between, periods, err := diffRevisions(c, db, points)
 			if err != nil {
 				return err
 			}
@@ -84,10 +83,10 @@ func splitDiffArgs(args []string) (points []string, object string) {
 // diffRevisions resolves one or two points in history, as revisions and as times. The second defaults to the newest
 // revision, which is read last so that it is never older than the first.
 func diffRevisions(
-	ctx context.Context, db *sqlx.DB, points []string,
+	c *cobra.Command, db *sqlx.DB, points []string,
 ) (between [2]int64, times []importgaps.Period, err error) {
 	for i, text := range points {
-		m, err := datadir.MomentOf(ctx, db, text)
+		m, err := momentIn(c, db, text)
 		if err != nil {
 			return between, nil, err
 		}
@@ -95,7 +94,7 @@ func diffRevisions(
 		times = append(times, importgaps.Period{From: m.Wanted, To: m.Wanted})
 	}
 	if len(points) == 1 {
-		if err := db.GetContext(ctx, &between[1], `SELECT current_revision FROM store`); err != nil {
+		if err := db.GetContext(c.Context(), &between[1], `SELECT current_revision FROM store`); err != nil {
 			return between, nil, fmt.Errorf("read the newest revision: %w", err)
 		}
 		now := time.Now()

@@ -25,7 +25,7 @@ REVISION_OR_TIME is ` + moments + `.`,
 		RunE: func(c *cobra.Command, args []string) error {
 			revision := int64(0)
 			if when != "" {
-				m, err := momentOf(c.Context(), dir, when)
+				m, err := momentOf(c, dir, when)
 				if err != nil {
 					return err
 				}

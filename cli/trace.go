@@ -160,7 +160,7 @@ func (o *traceOptions) clusterDomain(c *cobra.Command, db *sqlx.DB) (string, err
 }
 
 func (o *traceOptions) run(c *cobra.Command, db *sqlx.DB, _ []string) error {
-	moment, err := datadir.MomentOf(c.Context(), db, o.at)
+	moment, err := momentIn(c, db, o.at)
 	if err != nil {
 		return err
 	}

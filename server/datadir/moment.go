@@ -15,11 +15,12 @@ import (
 	"kuberow/internal/base/dbfile"
 )
 
-// Moment is a revision, and when it was written. It was the newest one until the next.
+// Moment is a revision, and a time at which it was the newest one apart from deleted heartbeats.
 type Moment struct {
 	Revision int64
-	At       time.Time
+	At       time.Time // when it was written, or Wanted if the writes until then are deleted heartbeats
 	Wanted   time.Time // the time that was asked for, which is At if it was a revision
+	Notice   string    // for the user, if Revision is not the one that was asked for
 }
 
 // MomentOf finds the moment that a person means: a revision (37), a time (15:04, 15:04:05, 2026-12-17T15:04:05Z), or how long ago
@@ -54,12 +55,16 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 		return m, fmt.Errorf("revision %d has not happened yet: the newest is %d", revision, newest)
 	}
 	var at int64
-	err = db.QueryRowxContext(ctx, `SELECT revision, at FROM request WHERE revision BETWEEN ? AND ? AND at <= ? ORDER BY revision DESC LIMIT 1`, first, revision, until).Scan(&m.Revision, &at)
+	var lacksNext bool
+	err = db.QueryRowxContext(ctx, `SELECT revision, at, revision < (SELECT compact_revision FROM store)
+			AND NOT EXISTS (SELECT 1 FROM request AS next WHERE next.revision = q.revision + 1)
+		FROM request AS q WHERE revision BETWEEN ? AND ? AND at <= ? ORDER BY revision DESC LIMIT 1`,
+		first, revision, until).Scan(&m.Revision, &at, &lacksNext)
 	if errors.Is(err, sql.ErrNoRows) {
 		if revision == newest && until == math.MaxInt64 { // no request wrote it: the store is empty, or was bumped
-			return Moment{newest, now, now}, nil
+			return Moment{Revision: newest, At: now, Wanted: now}, nil
 		}
-		if _, err := time.ParseDuration(text); err == nil {
+		if _, err := time.ParseDuration(text); err == nil && !m.Wanted.IsZero() {
 			text = "-" + strings.TrimPrefix(text, "-")
 		}
 		return m, fmt.Errorf("%s is too old: history begins at revision %d%s", text, first, began(ctx, db, first))
@@ -68,8 +73,15 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 		return m, fmt.Errorf("look up %s: %w", text, err)
 	}
 	m.At = time.Unix(0, at)
-	if m.Wanted.IsZero() {
+	switch {
+	case m.Wanted.IsZero():
 		m.Wanted = m.At
+		if m.Revision != revision && revision != newest {
+			m.Notice = fmt.Sprintf("revision %d changed nothing that is retained, and its time is unknown; "+
+				"using revision %d of %s", revision, m.Revision, m.At.Format(time.DateTime))
+		}
+	case lacksNext && until != math.MaxInt64:
+		m.At = m.Wanted
 	}
 	return m, nil
 }

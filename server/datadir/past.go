@@ -22,9 +22,9 @@ var withoutHistory = []string{
 	"raft_state", "raft_member", "raft_progress", "raft_overwritten", "raft_lab", "api_request", "fault_rule",
 }
 
-// OpenAt opens a temporary copy of a data directory's database as it was at a revision, with today's views.
+// OpenAt opens a temporary copy of a data directory's database as it was at a moment, with today's views.
 // Closing the database removes the copy.
-func OpenAt(ctx context.Context, dir string, revision int64) (*sqlx.DB, error) {
+func OpenAt(ctx context.Context, dir string, m Moment) (*sqlx.DB, error) {
 	source, err := openCurrent(ctx, databasePath(dir), queryOnly)
 	if err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func OpenAt(ctx context.Context, dir string, revision int64) (*sqlx.DB, error) {
 	}
 	path := filepath.Join(temporary, "cluster.db")
 	var db database
-	if err = CopyAt(ctx, source.path, path, revision, nil); err == nil {
+	if err = CopyAt(ctx, source.path, path, m, nil); err == nil {
 		db, err = openFile(ctx, path, dbfile.Read, queryOnly, remove)
 	}
 	if err != nil {
@@ -46,14 +46,14 @@ func OpenAt(ctx context.Context, dir string, revision int64) (*sqlx.DB, error) {
 }
 
 // ForkWithHistory is Fork for a cluster that stands still at the revision. It has the history until then.
-func ForkWithHistory(ctx context.Context, dir, into string, revision int64) error {
+func ForkWithHistory(ctx context.Context, dir, into string, m Moment) error {
 	source, err := openCurrent(ctx, databasePath(dir), queryOnly)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = source.Close() }()
-	script := fmt.Sprintf(rejectProposals, revision)
-	return createDatabase(into, func(path string) error { return copyPast(ctx, source.path, path, revision, script, nil) })
+	script := fmt.Sprintf(rejectProposals, m.Revision)
+	return createDatabase(into, func(path string) error { return copyPast(ctx, source.path, path, m, script, nil) })
 }
 
 // rejectProposals fails an SQL write, which no server would apply.
@@ -61,19 +61,19 @@ const rejectProposals = `CREATE TRIGGER main.proposal_read_only BEFORE INSERT ON
 	'this is a read-only view of revision %[1]d; create a writable copy with kuberow fork --at %[1]d DIR'); END;`
 
 // CopyAt writes the database of ForkWithHistory for queries alone, so without the tables that only a server needs.
-// It has the built-in views and those of the given custom resources.
-func CopyAt(ctx context.Context, from, path string, revision int64, custom []tables.Definition) error {
+// It has the built-in views and those of the given custom resources. m needs only its revision.
+func CopyAt(ctx context.Context, from, path string, m Moment, custom []tables.Definition) error {
 	script := `UPDATE main.store SET (cluster_id, forked_from) = (SELECT cluster_id, forked_from FROM source.store);
 		DROP TABLE main.` + strings.Join(withoutHistory, "; DROP TABLE main.") + ";"
-	return copyPast(ctx, from, path, revision, script, custom)
+	return copyPast(ctx, from, path, m, script, custom)
 }
 
 // copyPast writes a fork and the history before the revision, which a fork leaves out. Then it runs a script, for
 // which the original is attached as source, and installs the user's views and kuberow's.
 func copyPast(
-	ctx context.Context, from, path string, revision int64, then string, custom []tables.Definition,
+	ctx context.Context, from, path string, m Moment, then string, custom []tables.Definition,
 ) (err error) {
-	if err := sqlstore.Fork(ctx, from, path, revision, FieldsOf); err != nil {
+	if err := sqlstore.Fork(ctx, from, path, m.Revision, FieldsOf); err != nil {
 		return err
 	}
 	WarnIfBehind(ctx, from)
@@ -87,7 +87,8 @@ func copyPast(
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	script := fmt.Sprintf(copyHistory, sqlstore.Columns("kv"), sqlstore.Columns("request"), sqlstore.Columns("raft_log"))
+	script := fmt.Sprintf(copyHistory, sqlstore.Columns("kv"), sqlstore.Columns("request"), sqlstore.Columns("raft_log"),
+		m.At.Unix())
 	db.SetMaxOpenConns(1) // the transaction and the attached file belong to one connection
 	_, err = db.ExecContext(ctx, script+then, source)
 	if err == nil {
@@ -97,7 +98,7 @@ func copyPast(
 		_, err = db.ExecContext(ctx, "COMMIT; DETACH source")
 	}
 	if err != nil {
-		return fmt.Errorf("copy the history up to revision %d: %w", revision, err)
+		return fmt.Errorf("copy the history up to revision %d: %w", m.Revision, err)
 	}
 	if err := tables.Install(ctx, db); err != nil {
 		return err
@@ -106,7 +107,7 @@ func copyPast(
 	return err
 }
 
-// The clock stops at the revision. An import's clock may be pinned to an earlier time. Heartbeats may have been
+// The clock stops at the moment. An import's clock may be pinned to an earlier time. Heartbeats may have been
 // compacted beyond the revision.
 const copyHistory = `
 	ATTACH ? AS source;
@@ -123,5 +124,5 @@ const copyHistory = `
 	INSERT INTO main.setting (name, value) SELECT name, value FROM source.setting
 		WHERE name IN ('` + dbfile.HistorySetting + `', '` + dbfile.LessonSetupSetting + `');
 	INSERT INTO main.clock_pin (now)
-		SELECT min(at / 1000000000, coalesce((SELECT max(now) FROM source.clock_pin), at))
+		SELECT min(max(at / 1000000000, %[4]d), coalesce((SELECT max(now) FROM source.clock_pin), at))
 		FROM main.request ORDER BY revision DESC LIMIT 1;`

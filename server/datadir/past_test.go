@@ -26,7 +26,7 @@ func TestForkWithHistoryBeforeTheCompactRevision(t *testing.T) {
 		t.Fatal(err)
 	}
 	into := filepath.Join(t.TempDir(), "past")
-	if err := ForkWithHistory(t.Context(), dir, into, 4); err != nil {
+	if err := ForkWithHistory(t.Context(), dir, into, Moment{Revision: 4}); err != nil {
 		t.Fatal(err)
 	}
 	db, err := OpenToRead(into)
@@ -88,10 +88,10 @@ func TestThePastHasOwnViewsAndRejectsWrites(t *testing.T) {
 	})
 	must(t, err)
 	into := filepath.Join(t.TempDir(), "past")
-	must(t, ForkWithHistory(t.Context(), dir, into, 3))
+	must(t, ForkWithHistory(t.Context(), dir, into, Moment{Revision: 3}))
 	served := sqlx.MustConnect("sqlite", databasePath(into))
 	defer func() { _ = served.Close() }()
-	queried, err := OpenAt(t.Context(), dir, 3)
+	queried, err := OpenAt(t.Context(), dir, Moment{Revision: 3})
 	must(t, err)
 	defer func() { _ = queried.Close() }()
 	for _, db := range []*sqlx.DB{served, queried} {

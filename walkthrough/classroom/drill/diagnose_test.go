@@ -114,7 +114,7 @@ func TestDiagnoseIsQuietDuringNormalChanges(t *testing.T) {
 		revisions = revisions[:4]
 	}
 	for _, revision := range revisions {
-		db, err := datadir.OpenAt(t.Context(), s.desk.Cluster().DataDir(), revision)
+		db, err := datadir.OpenAt(t.Context(), s.desk.Cluster().DataDir(), datadir.Moment{Revision: revision})
 		must(t, err)
 		wantNoFinding(t, fmt.Sprint("at revision ", revision), diagnoseAll(t, db))
 		must(t, db.Close())

@@ -49,7 +49,7 @@ func (s *served) yamlAt(revision int64, paths []string) (texts []string) {
 	config.Logger = slog.New(slog.DiscardHandler)
 	moment, err := datadir.MomentOf(ctx, s.running.Database(), fmt.Sprint(revision))
 	s.must(err)
-	s.must(datadir.ForkWithHistory(ctx, s.running.DataDir(), config.DataDir, revision))
+	s.must(datadir.ForkWithHistory(ctx, s.running.DataDir(), config.DataDir, datadir.Moment{Revision: revision}))
 	past, err := server.StartPast(ctx, config, moment)
 	s.must(err)
 	defer func() { s.must(past.Stop()) }()

@@ -62,5 +62,5 @@ func (p *Page) copyAt(ctx context.Context, revision int64, path string) error {
 			custom = append(custom, d)
 		}
 	}
-	return datadir.CopyAt(ctx, p.store.Path(), path, revision, custom)
+	return datadir.CopyAt(ctx, p.store.Path(), path, datadir.Moment{Revision: revision}, custom)
 }
