@@ -4,36 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/json/jsontext"
-	"errors"
-	"io"
 	"slices"
+
+	"kuberow/internal/base/jsonwalk"
 )
-
-// newDecoder accepts what package json accepts.
-func newDecoder(text []byte) *jsontext.Decoder {
-	return jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
-}
-
-// eachMember reads an object or an array. read must consume one value, whose name in an array is empty.
-func eachMember(d *jsontext.Decoder, read func(name string) error) error {
-	opening, err := d.ReadToken()
-	isObject := opening.Kind() == '{'
-	for err == nil && d.PeekKind() != '}' && d.PeekKind() != ']' {
-		name := ""
-		if isObject {
-			token, err := d.ReadToken()
-			if err != nil {
-				return err
-			}
-			name = token.String()
-		}
-		err = read(name)
-	}
-	if err == nil {
-		_, err = d.ReadToken()
-	}
-	return err
-}
 
 // An opaque is the JSON of one of opaqueFields. Most objects have no credentials, so it is never decoded.
 type opaque []byte
@@ -51,14 +25,9 @@ func (o opaque) MarshalJSON() ([]byte, error) {
 
 // decodeForSearch decodes like package json with UseNumber, except for opaqueFields.
 func decodeForSearch(text string) (v any, isJSON bool) {
-	d := newDecoder([]byte(text))
+	d := jsonwalk.NewDecoder([]byte(text))
 	v, err := decodeValue(d, false)
-	return v, err == nil && atEnd(d)
-}
-
-func atEnd(d *jsontext.Decoder) bool {
-	_, err := d.ReadToken()
-	return errors.Is(err, io.EOF)
+	return v, err == nil && jsonwalk.AtEnd(d)
 }
 
 func decodeValue(d *jsontext.Decoder, isOpaque bool) (any, error) {
@@ -68,13 +37,13 @@ func decodeValue(d *jsontext.Decoder, isOpaque bool) (any, error) {
 		return opaque(value.Clone()), err
 	case kind == '{':
 		object := map[string]any{}
-		return object, eachMember(d, func(name string) (err error) {
+		return object, jsonwalk.EachMember(d, func(name string) (err error) {
 			object[name], err = decodeValue(d, slices.Contains(opaqueFields, name))
 			return err
 		})
 	case kind == '[':
 		items := []any{}
-		err := eachMember(d, func(string) error {
+		err := jsonwalk.EachMember(d, func(string) error {
 			item, err := decodeValue(d, false)
 			items = append(items, item)
 			return err

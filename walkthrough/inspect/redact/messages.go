@@ -5,6 +5,8 @@ import (
 	"encoding/json/jsontext"
 	"slices"
 	"strings"
+
+	"kuberow/internal/base/jsonwalk"
 )
 
 // changeCause is the annotation in which kubectl records a command line.
@@ -44,8 +46,8 @@ func isEvent(stored []byte) bool { return bytes.HasPrefix(stored, []byte(`{"kind
 
 // rewriteMessages replaces each free text. A field is a path without the positions in lists.
 func rewriteMessages(value []byte, inEvent bool, rewrite func(field, text string) string) []byte {
-	w := messageWalker{Decoder: newDecoder(value), inEvent: inEvent}
-	if w.walk(nil) != nil || !atEnd(w.Decoder) {
+	w := messageWalker{Decoder: jsonwalk.NewDecoder(value), inEvent: inEvent}
+	if w.walk(nil) != nil || !jsonwalk.AtEnd(w.Decoder) {
 		return value
 	}
 	var out []byte
@@ -86,7 +88,7 @@ func (w *messageWalker) walk(path []string) error {
 		}
 		return err
 	}
-	return eachMember(w.Decoder, func(name string) error {
+	return jsonwalk.EachMember(w.Decoder, func(name string) error {
 		if kind == '[' {
 			return w.walk(path)
 		}

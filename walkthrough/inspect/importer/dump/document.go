@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"kuberow/internal/base/jsonwalk"
 )
 
 // maxListDepth bounds lists within lists, because each level holds a copy of all that it contains.
@@ -148,15 +150,11 @@ func (d *document) eachWaiting(visit func([]byte) error) error {
 
 // eachValue visits the remaining values of an array and consumes its closing bracket. A stream ends with io.EOF.
 func eachValue(in *jsontext.Decoder, visit func([]byte) error) error {
-	for in.PeekKind() != jsontext.KindEndArray {
+	return jsonwalk.EachRemaining(in, jsontext.KindBeginArray, func(string) error {
 		value, err := in.ReadValue()
 		if err != nil {
 			return err
 		}
-		if err := visit(value.Clone()); err != nil {
-			return err
-		}
-	}
-	_, err := in.ReadToken()
-	return err
+		return visit(value.Clone())
+	})
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"kuberow/internal/base/jsonwalk"
 )
 
 // newDecoder accepts what encoding/json does. Unlike its decoder, it tells truncated input from a syntax error.
@@ -47,25 +49,11 @@ func (d *document) decode(in *jsontext.Decoder, first jsontext.Kind) error {
 	if first != jsontext.KindBeginObject {
 		return d.Visit(Object{})
 	}
-	if err := eachField(in, func(name string) error { return d.decodeField(in, name) }); err != nil {
+	err := jsonwalk.EachRemaining(in, first, func(name string) error { return d.decodeField(in, name) })
+	if err != nil {
 		return err
 	}
 	return d.finish()
-}
-
-// eachField has decode consume the value of each remaining field of an object, and consumes the closing brace.
-func eachField(in *jsontext.Decoder, decode func(name string) error) error {
-	for in.PeekKind() != jsontext.KindEndObject {
-		name, err := in.ReadToken()
-		if err == nil {
-			err = decode(name.String())
-		}
-		if err != nil {
-			return err
-		}
-	}
-	_, err := in.ReadToken()
-	return err
 }
 
 // openItems consumes the first token of the field items, and reports whether it opens an array. It may be null.

@@ -6,6 +6,8 @@ import (
 	"encoding/json/jsontext"
 	"errors"
 	"io"
+
+	"kuberow/internal/base/jsonwalk"
 )
 
 // ErrNotAList reports a response, such as a proxy's, that must not be mistaken for an empty list.
@@ -22,7 +24,7 @@ func ReadPage(body io.Reader, visit func(Object) error) (page Page, err error) {
 	if first, err := in.ReadToken(); first.Kind() != jsontext.KindBeginObject {
 		return page, cmp.Or(err, ErrNotAList)
 	}
-	err = eachField(in, func(name string) error {
+	err = jsonwalk.EachRemaining(in, jsontext.KindBeginObject, func(name string) error {
 		switch name {
 		case "metadata":
 			metadata, err := in.ReadValue()
