@@ -27,6 +27,8 @@ type checkout struct {
 	exported   map[version]bool
 	unread     *object.Commit // the newest commit whose files are not yet in exported
 	kept       []string
+	dir        *os.Root // the last directory that was opened, because root would walk the whole path for each file
+	dirName    string
 }
 
 // A version is the content of a file or directory at a path.
@@ -36,14 +38,16 @@ type version struct {
 }
 
 // checkOut updates dir to the tip of the branch, which was previous (or nil) when the export started.
-// It returns the paths that it left alone because they hold the user's changes.
-func checkOut(repository *git.Repository, dir string, previous *object.Commit) (kept []string, err error) {
+// rendered has the files that need not be read from the packs. It returns the paths that it left alone because they
+// hold the user's changes.
+func checkOut(repository *git.Repository, dir string, previous *object.Commit, rendered *tree) (kept []string, err error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err
 	}
 	defer root.Close()
 	c := &checkout{repository: repository, root: root, exported: map[version]bool{}, unread: previous}
+	defer c.closeDir()
 	head, err := branchTip(repository)
 	if err != nil {
 		return nil, err
@@ -79,7 +83,7 @@ func checkOut(repository *git.Repository, dir string, previous *object.Commit) (
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(wanted)) {
-		if err := c.write(name, wanted[name]); err != nil {
+		if err := c.write(name, wanted[name], rendered.file(name, wanted[name])); err != nil {
 			return nil, err
 		}
 		if !indexed[name] { // an entry without size and times makes Git compare the content
@@ -151,16 +155,32 @@ func (c *checkout) wasExported(v version) bool {
 // onDisk returns the hash of a file in the working tree. The hash is zero if something that exports never create,
 // such as a symbolic link, is at that path or in place of one of its directories.
 func (c *checkout) onDisk(name string) (plumbing.Hash, error) {
-	for dir := path.Dir(name); dir != path.Dir(dir); dir = path.Dir(dir) {
-		if info, err := c.root.Lstat(dir); err == nil && !info.IsDir() {
-			return plumbing.ZeroHash, nil
+	if c.dir == nil || c.dirName != path.Dir(name) {
+		c.closeDir()
+		for dir := path.Dir(name); dir != path.Dir(dir); dir = path.Dir(dir) {
+			if info, err := c.root.Lstat(dir); err == nil && !info.IsDir() {
+				return plumbing.ZeroHash, nil
+			}
 		}
+		dir, err := c.root.OpenRoot(path.Dir(name))
+		if err != nil {
+			return plumbing.ZeroHash, err
+		}
+		c.dir = dir
+		c.dirName = path.Dir(name)
 	}
-	if info, err := c.root.Lstat(name); err != nil || !info.Mode().IsRegular() {
+	if info, err := c.dir.Lstat(path.Base(name)); err != nil || !info.Mode().IsRegular() {
 		return plumbing.ZeroHash, err
 	}
-	content, err := c.root.ReadFile(name)
-	return plumbing.ComputeHash(plumbing.BlobObject, content), err
+	content, err := c.dir.ReadFile(path.Base(name))
+	return hashOf(plumbing.BlobObject, content), err
+}
+
+func (c *checkout) closeDir() {
+	if c.dir != nil {
+		_ = c.dir.Close() // it was only read
+		c.dir = nil
+	}
 }
 
 func (c *checkout) remove(name string) error {
@@ -189,6 +209,7 @@ func (c *checkout) isAbsent(name string) bool {
 }
 
 func (c *checkout) removeEmptyParents(name string) {
+	c.closeDir()
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 		if c.root.Remove(dir) != nil { // not empty
 			return
@@ -196,7 +217,8 @@ func (c *checkout) removeEmptyParents(name string) {
 	}
 }
 
-func (c *checkout) write(name string, hash plumbing.Hash) error {
+// write reads the content from the repository if it is nil.
+func (c *checkout) write(name string, hash plumbing.Hash, content []byte) error {
 	switch found, err := c.onDisk(name); {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil || found == hash:
@@ -205,18 +227,25 @@ func (c *checkout) write(name string, hash plumbing.Hash) error {
 		c.kept = append(c.kept, name)
 		return nil
 	}
-	blob, err := c.repository.BlobObject(hash)
-	if err != nil {
-		return fmt.Errorf("read %s from the repository: %w", name, err)
-	}
-	content, err := object.NewFile(name, filemode.Regular, blob).Contents()
-	if err != nil {
-		return fmt.Errorf("read %s from the repository: %w", name, err)
+	if content == nil {
+		text, err := c.read(name, hash)
+		if err != nil {
+			return fmt.Errorf("read %s from the repository: %w", name, err)
+		}
+		content = []byte(text)
 	}
 	if err := c.root.MkdirAll(path.Dir(name), 0o777); err != nil {
 		return err
 	}
-	return c.replace(name, []byte(content))
+	return c.replace(name, content)
+}
+
+func (c *checkout) read(name string, hash plumbing.Hash) (string, error) {
+	blob, err := c.repository.BlobObject(hash)
+	if err != nil {
+		return "", err
+	}
+	return object.NewFile(name, filemode.Regular, blob).Contents()
 }
 
 // replace writes a file atomically, because the next export would mistake a partial file for the user's edit.

@@ -1,7 +1,6 @@
 package gitexport
 
 import (
-	"bytes"
 	"encoding/binary"
 	"slices"
 )
@@ -13,19 +12,22 @@ const (
 	copyAll = 0x80 | 0x0f | 0x30
 )
 
-// spliceDelta returns a Git delta that keeps the common start and end, and replaces what is between them. That suits a
-// tree, in which a request usually changes one entry, and is much faster than a search for common blocks.
-func spliceDelta(from, to []byte) []byte {
-	start := commonStart(from, to)
-	end := commonEnd(from[start:], to[start:])
-	delta := binary.AppendUvarint(nil, uint64(len(from)))
+// unchanged has the number of bytes that two texts share at their start, and after those at their end.
+type unchanged struct{ start, end int }
+
+// spliceDelta returns a Git delta from a text of the given size, which replaces what is between the unchanged parts.
+// That suits a tree, in which a request usually changes one entry, and is much faster than a search for common blocks.
+func spliceDelta(size int, to []byte, kept unchanged) []byte {
+	start := min(kept.start, size, len(to))
+	end := min(kept.end, size-start, len(to)-start)
+	delta := binary.AppendUvarint(nil, uint64(size))
 	delta = binary.AppendUvarint(delta, uint64(len(to)))
 	delta = appendCopy(delta, 0, start)
 	for part := range slices.Chunk(to[start:len(to)-end], maxInsert) {
 		delta = append(delta, byte(len(part)))
 		delta = append(delta, part...)
 	}
-	return appendCopy(delta, len(from)-end, len(from))
+	return appendCopy(delta, size-end, size)
 }
 
 func appendCopy(delta []byte, start, end int) []byte {
@@ -35,25 +37,4 @@ func appendCopy(delta []byte, start, end int) []byte {
 		delta = binary.LittleEndian.AppendUint16(delta, uint16(min(end-start, maxCopy)))
 	}
 	return delta
-}
-
-// strides are the lengths that are compared at once. Package bytes compares long runs much faster than a loop.
-var strides = []int{256, 16, 1}
-
-func commonStart(a, b []byte) (n int) {
-	for _, stride := range strides {
-		for n+stride <= min(len(a), len(b)) && bytes.Equal(a[n:n+stride], b[n:n+stride]) {
-			n += stride
-		}
-	}
-	return n
-}
-
-func commonEnd(a, b []byte) (n int) {
-	for _, stride := range strides {
-		for n+stride <= min(len(a), len(b)) && bytes.HasSuffix(a[:len(a)-n], b[len(b)-n-stride:len(b)-n]) {
-			n += stride
-		}
-	}
-	return n
 }

@@ -50,7 +50,8 @@ const columns = `kv.mod_revision AS revision, kv.key, CAST(kv.value AS BLOB) AS 
 	kv.version = 0 AS deleted, q.at, q.user, q.agent, q.command, q.verb, q.cause_revision`
 
 const joined = `JOIN request AS q ON q.id = kv.request_id
-	JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix = substr(kv.key, 1, length(prefix)))`
+	JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource
+		WHERE prefix <= kv.key AND prefix = substr(kv.key, 1, length(prefix)))`
 
 // isWanted leaves out Events and Leases unless ?2 is true.
 const isWanted = `(?2 OR kv.key NOT GLOB '/registry/events/*' AND kv.key NOT GLOB '/registry/leases/*')`
@@ -72,7 +73,7 @@ type Result struct {
 // Export commits the revisions that the repository in dir lacks. The directory must be missing, empty or an
 // earlier export of the same cluster.
 func Export(ctx context.Context, db *sqlx.DB, dir string, options Options) (Result, error) {
-	e := &exporter{Options: options, pack: newPack(), hidden: map[string]hiddenFields{}}
+	e := &exporter{Options: options, pack: newPack(), tree: &tree{}, hidden: map[string]hiddenFields{}}
 	absolute, err := filepath.Abs(dir) // go-git expands a leading ~, and package os does not
 	if err == nil {
 		err = e.run(ctx, db, absolute)
@@ -114,7 +115,7 @@ func (e *exporter) run(ctx context.Context, db *sqlx.DB, dir string) error {
 	if err != nil {
 		return err
 	}
-	e.Kept, err = checkOut(e.repository, dir, e.previous)
+	e.Kept, err = checkOut(e.repository, dir, e.previous, e.tree)
 	return err
 }
 
@@ -197,7 +198,6 @@ func (e *exporter) begin(ctx context.Context, db *sqlx.DB, revision int64) error
 	if err := e.recall(ctx, db, rows); err != nil {
 		return fmt.Errorf("find what the previous export hid: %w", err)
 	}
-	e.tree = &tree{}
 	newest := row{Revision: revision}
 	for i := range rows {
 		newest.At = max(newest.At, rows[i].At)
@@ -261,7 +261,7 @@ func title(rows []row) string {
 func (e *exporter) put(r *row) error {
 	path := r.path()
 	if r.Deleted {
-		e.tree.put(path, plumbing.ZeroHash)
+		e.tree.put(path, plumbing.ZeroHash, nil)
 		delete(e.hidden, r.Key)
 		return nil
 	}
@@ -274,7 +274,7 @@ func (e *exporter) put(r *row) error {
 	}
 	e.hidden[r.Key] = hidden
 	// A new object resembles the last one of its resource.
-	e.tree.put(path, e.pack.add(plumbing.BlobObject, text, strings.Join(path, "/"), path[1]))
+	e.tree.put(path, e.pack.addBlob(text, strings.Join(path, "/"), path[1]), text)
 	return nil
 }
 
@@ -315,7 +315,7 @@ func (e *exporter) commit(r *row, title string) error {
 	if err != nil {
 		return fmt.Errorf("write the commit of revision %d: %w", r.Revision, err)
 	}
-	e.head = e.pack.add(plumbing.CommitObject, content)
+	e.head = e.pack.add(plumbing.CommitObject, content, nil, nil)
 	e.headTree = top
 	e.Commits++
 	return nil

@@ -79,9 +79,9 @@ func (r *row) content(c *sectionCache, known *redact.Known, value []byte) (text 
 	if hides || !bytes.Equal(value, r.Value) {
 		hidden = findHidden(r.Value, object)
 	}
-	if metadata, ok := object["metadata"].(map[string]any); ok {
+	if metadata := membersOf(object["metadata"]); metadata != nil {
 		metadata = maps.Clone(metadata) // other versions share it
-		metadata["resourceVersion"] = strconv.FormatInt(r.Revision, 10)
+		metadata["resourceVersion"] = digits(strconv.FormatInt(r.Revision, 10))
 		object["metadata"] = metadata
 	}
 	if !yamllimit.Indentable(value) {
@@ -90,6 +90,6 @@ func (r *row) content(c *sectionCache, known *redact.Known, value []byte) (text 
 	}
 	// sigs.k8s.io/yaml uses the same encoder, but first parses JSON as YAML, which fails on long keys and on
 	// some control characters.
-	text, err = c.marshal(object)
+	text, err = c.yaml.marshal(object)
 	return text, hidden, err
 }

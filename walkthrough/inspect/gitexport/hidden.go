@@ -47,6 +47,8 @@ func findHidden(stored []byte, shown map[string]any) hiddenFields {
 // an insertion moves nothing.
 func eachDifference(path string, stored, shown any, visit func(path, stored, shown string)) {
 	switch shown := shown.(type) {
+	case *section:
+		eachDifference(path, stored, shown.members, visit)
 	case map[string]any:
 		object, _ := stored.(map[string]any)
 		for _, key := range slices.Sorted(maps.Keys(shown)) {
@@ -55,8 +57,7 @@ func eachDifference(path string, stored, shown any, visit func(path, stored, sho
 	case []any:
 		items, _ := stored.([]any)
 		for i := range min(len(items), len(shown)) {
-			object, _ := shown[i].(map[string]any)
-			name, _ := object["name"].(string)
+			name, _ := membersOf(shown[i])["name"].(string)
 			eachDifference(path+"["+name+"]", items[i], shown[i], visit)
 		}
 	case string:

@@ -35,7 +35,8 @@ type pack struct {
 
 // A base is an object of the pack that a delta can refer to.
 type base struct {
-	content []byte
+	content []byte // only of a blob
+	size    int
 	offset  int
 	depth   int
 }
@@ -48,17 +49,39 @@ func newPack() *pack {
 	return p
 }
 
-// add appends an object, and keeps a blob's content. It is stored as a delta against the last object that had the first of
-// the names, or else the next. Objects of different types must not share a name.
-func (p *pack) add(kind plumbing.ObjectType, content []byte, names ...string) plumbing.Hash {
+// addBlob keeps the content. It is stored as a delta against the last blob that had the first of the names, or else
+// the next.
+func (p *pack) addBlob(content []byte, names ...string) plumbing.Hash {
+	return p.add(plumbing.BlobObject, content, names, func(from base) []byte {
+		return packfile.DiffDelta(from.content, content)
+	})
+}
+
+// addTree takes what is unchanged since the last tree of that name. No blob may have the same name.
+func (p *pack) addTree(content []byte, name string, kept unchanged) plumbing.Hash {
+	before := len(p.has)
+	hash := p.add(plumbing.TreeObject, content, []string{name}, func(from base) []byte {
+		return spliceDelta(from.size, content, kept)
+	})
+	if len(p.has) == before { // the pack had it already, so the base is not the last tree
+		delete(p.bases, name)
+	}
+	return hash
+}
+
+// add appends an object unless the pack has it, and makes it the base for the names.
+func (p *pack) add(kind plumbing.ObjectType, content []byte, names []string, diff func(base) []byte) plumbing.Hash {
 	hash := hashOf(kind, content)
 	if p.has[hash] {
 		return hash
 	}
 	p.has[hash] = true
-	added := base{content: content, offset: p.data.Len()}
+	added := base{size: len(content), offset: p.data.Len()}
+	if kind == plumbing.BlobObject {
+		added.content = content
+	}
 	// The writes below cannot fail, because they go to memory.
-	if from, delta := p.delta(kind, content, names); delta != nil {
+	if from, delta := p.delta(len(content), names, diff); delta != nil {
 		added.depth = from.depth + 1
 		p.writeHeader(plumbing.OFSDeltaObject, len(delta))
 		_ = gitbinary.WriteVariableWidthInt(&p.data, int64(added.offset-from.offset))
@@ -69,9 +92,6 @@ func (p *pack) add(kind plumbing.ObjectType, content []byte, names ...string) pl
 	}
 	p.index.Add(hash, uint64(added.offset), crc32.ChecksumIEEE(p.data.Bytes()[added.offset:]))
 	for _, name := range names {
-		if kind == plumbing.TreeObject { // a tree changes in place, and shares its base with no other name
-			added.content = append(p.bases[name].content[:0], content...)
-		}
 		p.bases[name] = added
 	}
 	return hash
@@ -86,14 +106,10 @@ func hashOf(kind plumbing.ObjectType, content []byte) plumbing.Hash {
 }
 
 // delta returns nil if the object is better stored whole.
-func (p *pack) delta(kind plumbing.ObjectType, content []byte, names []string) (base, []byte) {
-	difference := packfile.DiffDelta
-	if kind == plumbing.TreeObject {
-		difference = spliceDelta
-	}
+func (p *pack) delta(size int, names []string, diff func(base) []byte) (base, []byte) {
 	for _, name := range names {
 		if from, ok := p.bases[name]; ok && from.depth < maxDeltaDepth {
-			if delta := difference(from.content, content); len(delta) < len(content) {
+			if delta := diff(from); len(delta) < size {
 				return from, delta
 			}
 		}

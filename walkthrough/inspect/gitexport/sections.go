@@ -1,97 +1,131 @@
 package gitexport
 
 import (
-	"bytes"
+	"encoding/json"
 	"encoding/json/jsontext"
-	"encoding/json/v2"
-	"slices"
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"kuberow/internal/base/jsonwalk"
 	"kuberow/walkthrough/inspect/redact"
 )
 
-// Most writes change only an object's status. Its other sections need not be decoded, searched and encoded again,
-// because what is hidden in one does not depend on the rest of the object.
-var sectionNames = []string{"metadata", "spec"}
+// Most of an object is the same as in its previous version, or in its siblings. So each nested JSON object, a section,
+// is decoded, searched for credentials and encoded only once.
 
-// maxSectionBytes counts JSON. The decoded sections take several times as much.
-const maxSectionBytes = 6 << 20
+const (
+	maxSectionBytes = 8 << 20 // counts JSON; the decoded sections take several times as much
+	maxSectionDepth = 6       // each level scans the text again
+)
 
 // A sectionCache decodes and encodes objects with one redact.Known. The zero value is ready to use.
 type sectionCache struct {
 	yaml     yamlWriter
 	sections map[sectionKey]*section
 	bytes    int
-	spec     *section // of the object that was decoded last; nil for none
 }
 
-type sectionKey struct{ name, json string }
+type sectionKey struct{ field, json string }
 
-// A section is shared, so nothing may change its value.
+// A section is shared, so nothing may change its members.
 type section struct {
-	value any // with its credentials hidden
-	hides bool
-	yaml  []byte // nil until it is needed
+	members map[string]any // with their credentials hidden
+	hides   bool
+	yaml    []byte // nil until it is needed
+	depth   int    // of yaml
+}
+
+func (s *section) MarshalYAML() (any, error)    { return s.members, nil }
+func (s *section) MarshalJSON() ([]byte, error) { return json.Marshal(s.members) }
+
+// membersOf returns nil unless v is a decoded object.
+func membersOf(v any) map[string]any {
+	if s, ok := v.(*section); ok {
+		return s.members
+	}
+	members, _ := v.(map[string]any)
+	return members
 }
 
 // decode returns an object with its credentials hidden, and whether it has any. Other values give nil.
 func (c *sectionCache) decode(value []byte, known *redact.Known) (object map[string]any, hides bool) {
-	var fields map[string]jsontext.Value
-	err := json.Unmarshal(value, &fields, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
-	if err != nil || fields == nil {
+	r := sectionReader{sectionCache: c, known: known, in: jsonwalk.NewDecoder(value)}
+	if r.in.PeekKind() != '{' {
 		return nil, false
 	}
-	object = map[string]any{}
-	sections := map[string]*section{}
-	for name, text := range fields {
-		if slices.Contains(sectionNames, name) && bytes.HasPrefix(text, []byte("{")) {
-			sections[name], err = c.section(name, text, known)
-		} else {
-			var v any
-			err = utiljson.Unmarshal(text, &v)
-			object[name] = v
-		}
-		if err != nil { // a number is out of range
-			return nil, false
-		}
+	object, err := r.members()
+	if err != nil || !jsonwalk.AtEnd(r.in) {
+		return nil, false
 	}
-	hides = redact.Credentials(object, known, redact.Hide)
-	for name, s := range sections {
-		object[name] = s.value
-		hides = hides || s.hides
-	}
-	c.spec = sections["spec"]
-	return object, hides
+	return object, redact.Credentials(object, known, redact.Hide) || r.hides
 }
 
-func (c *sectionCache) section(name string, text []byte, known *redact.Known) (*section, error) {
-	if s := c.sections[sectionKey{name, string(text)}]; s != nil {
-		return s, nil
+// A sectionReader decodes one section.
+type sectionReader struct {
+	*sectionCache
+	known *redact.Known
+	in    *jsontext.Decoder
+	depth int
+	hides bool // a section within it does
+}
+
+func (r *sectionReader) members() (map[string]any, error) {
+	members := map[string]any{}
+	return members, jsonwalk.EachMember(r.in, func(field string) (err error) {
+		members[field], err = r.value(field)
+		return err
+	})
+}
+
+func (r *sectionReader) value(field string) (any, error) {
+	kind := r.in.PeekKind()
+	if kind == '"' {
+		token, err := r.in.ReadToken()
+		if err != nil {
+			return nil, err
+		}
+		return token.String(), nil
 	}
-	s := &section{}
-	if err := utiljson.Unmarshal(text, &s.value); err != nil {
+	splits := r.depth < maxSectionDepth && redact.IsSearchedAlone(field)
+	if kind == '[' && splits {
+		items := []any{}
+		err := jsonwalk.EachMember(r.in, func(string) error {
+			item, err := r.value(field)
+			items = append(items, item)
+			return err
+		})
+		return items, err
+	}
+	text, err := r.in.ReadValue()
+	if err != nil {
 		return nil, err
 	}
-	s.hides = redact.Credentials(map[string]any{name: s.value}, known, redact.Hide)
-	if c.sections == nil || c.bytes > maxSectionBytes {
-		c.sections = map[sectionKey]*section{}
-		c.bytes = 0
+	if kind == '{' && splits {
+		return r.section(field, text)
 	}
-	c.sections[sectionKey{name, string(text)}] = s
-	c.bytes += len(text)
-	return s, nil
+	var v any
+	err = utiljson.Unmarshal(text, &v) // fails if a number is out of range
+	return v, err
 }
 
-// marshal returns the YAML of the object that was decoded last, and replaces its spec.
-func (c *sectionCache) marshal(object map[string]any) (text []byte, err error) {
-	if c.spec != nil {
-		if c.spec.yaml == nil {
-			if c.spec.yaml, err = c.yaml.marshal(map[string]any{"spec": c.spec.value}); err != nil {
-				return nil, err
-			}
+func (r *sectionReader) section(field string, text []byte) (*section, error) {
+	s := r.sections[sectionKey{field, string(text)}]
+	if s == nil {
+		inner := sectionReader{sectionCache: r.sectionCache, known: r.known, depth: r.depth + 1}
+		inner.in = jsonwalk.NewDecoder(text)
+		members, err := inner.members()
+		if err != nil {
+			return nil, err
 		}
-		object["spec"] = encodedField(c.spec.yaml)
+		hides := redact.Credentials(map[string]any{field: members}, r.known, redact.Hide)
+		s = &section{members: members, hides: hides || inner.hides}
+		if r.sections == nil || r.bytes > maxSectionBytes {
+			r.sections = map[sectionKey]*section{}
+			r.bytes = 0
+		}
+		r.sections[sectionKey{field, string(text)}] = s
+		r.bytes += len(text) + cacheOverhead
 	}
-	return c.yaml.marshal(object)
+	r.hides = r.hides || s.hides
+	return s, nil
 }

@@ -29,9 +29,6 @@ type yamlField struct {
 	value  any
 }
 
-// An encodedField is a value that stands for the text of its whole field.
-type encodedField []byte
-
 const (
 	maxCachedYAML = 16 << 20
 	cacheOverhead = 128 // of an entry
@@ -54,20 +51,31 @@ func (w *yamlWriter) marshal(object map[string]any) ([]byte, error) {
 func (w *yamlWriter) writeMap(object map[string]any, depth int) {
 	for _, key := range w.order(object) {
 		value := object[key]
-		if text, ok := value.(encodedField); ok {
-			w.out = append(w.out, text...)
-			continue
-		}
-		members, _ := value.(map[string]any)
+		members := membersOf(value)
 		items, _ := value.([]any)
 		if len(members)+len(items) == 0 || depth >= maxYAMLDepth || !w.writeHeading(key, depth) {
 			w.out = append(w.out, w.text(yamlField{depth: depth, key: key, value: value})...)
 			continue
 		}
-		w.writeMap(members, depth+1)
+		w.writeObject(value, depth+1)
 		for _, item := range items {
 			w.writeItem(item, depth)
 		}
+	}
+}
+
+// writeObject reuses the text of a section. It writes nothing for a value that is no object.
+func (w *yamlWriter) writeObject(v any, depth int) {
+	s, isSection := v.(*section)
+	if isSection && s.yaml != nil && s.depth == depth {
+		w.out = append(w.out, s.yaml...)
+		return
+	}
+	start := len(w.out)
+	w.writeMap(membersOf(v), depth)
+	if isSection {
+		s.yaml = bytes.Clone(w.out[start:])
+		s.depth = depth
 	}
 }
 
@@ -83,26 +91,31 @@ func (w *yamlWriter) writeHeading(key string, depth int) bool {
 }
 
 func (w *yamlWriter) writeItem(item any, depth int) {
-	members, _ := item.(map[string]any)
-	if len(members) == 0 {
+	if len(membersOf(item)) == 0 {
 		w.out = append(w.out, w.text(yamlField{depth: depth, isItem: true, value: item})...)
 		return
 	}
 	dash := len(w.out) + 2*depth // in the indentation of the first member
-	w.writeMap(members, depth+1)
+	w.writeObject(item, depth+1)
 	if w.err == nil {
 		w.out[dash] = '-'
 	}
 }
 
+// digits is a string that YAML always puts in double quotes. Each file has another, so it is not worth a library call.
+type digits string
+
 // emptyMap stands for a map without members, which cannot be part of a key.
 type emptyMap struct{}
 
 func (w *yamlWriter) text(f yamlField) string {
-	if members, ok := f.value.(map[string]any); ok && len(members) == 0 {
+	if members := membersOf(f.value); members != nil && len(members) == 0 {
 		f.value = emptyMap{}
 	}
-	switch f.value.(type) {
+	switch v := f.value.(type) {
+	case digits:
+		f.value = nil
+		return strings.TrimSuffix(w.text(f), "null\n") + `"` + string(v) + "\"\n"
 	case nil, bool, int64, string, emptyMap: // not float64, whose two zeros are equal
 	default:
 		return w.encode(f)

@@ -196,6 +196,12 @@ func Credentials(object any, known *Known, replace Replacer) bool {
 	return w.changes > 0
 }
 
+// IsSearchedAlone reports whether what Credentials hides in a field's object, or in each object of its list, depends
+// on nothing else but the field's name. Credentials passes over a value of any type that JSON does not decode to.
+func IsSearchedAlone(field string) bool {
+	return field != "data" && !slices.Contains(opaqueFields, field)
+}
+
 // CredentialsInJSON is Credentials for an encoded object. One without credentials keeps its exact bytes.
 func CredentialsInJSON(value []byte, replace Replacer) []byte {
 	return (*Known)(nil).CredentialsInJSON(value, replace)

@@ -2,8 +2,10 @@ package redact
 
 import (
 	"context"
+	"database/sql"
 	"encoding/base64"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"maps"
 	"os"
@@ -13,6 +15,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"kuberow/api/encryption"
+	"kuberow/internal/base/jsonwalk"
 	"kuberow/internal/base/textmask"
 )
 
@@ -147,7 +150,7 @@ func rememberedKeys(ctx context.Context, db sqlx.QueryerContext) (*encryption.Ke
 // keepNames protects the names that the file shows anyway. If a password is postgres, hiding it in the name of an
 // image would give it away, and the views that look for names in messages would miss them.
 func (k *Known) keepNames(ctx context.Context, db sqlx.QueryerContext, names []string) error {
-	var keys, inPods []string
+	var keys []string
 	err := sqlx.SelectContext(ctx, db, &keys, `WITH RECURSIVE k (key) AS (
 			SELECT min(key) FROM kv
 			UNION ALL SELECT (SELECT min(key) FROM kv WHERE key > k.key) FROM k WHERE k.key IS NOT NULL)
@@ -160,21 +163,60 @@ func (k *Known) keepNames(ctx context.Context, db sqlx.QueryerContext, names []s
 		names = append(names, strings.TrimSuffix(resource, "s")) // as in: secret "db" not found
 		names = append(names, strings.Split(key, "/")...)
 	}
-	err = sqlx.SelectContext(ctx, db, &inPods, `SELECT DISTINCT field.atom
-		FROM kv, json_tree(iif(json_valid(kv.value), kv.value, '{}'), '$.spec') AS field
-		WHERE kv.key GLOB '/registry/pods/*'
-			AND (kv.version = 1 OR kv.id = (SELECT id FROM live WHERE live.key = kv.key))
-			AND field.key IN ('image', 'name', 'key', 'secretName') AND field.type = 'text'`)
+	inPods, err := namesInPods(ctx, db)
 	if err != nil {
 		return fmt.Errorf("read the names in pods: %w", err)
 	}
-	for _, name := range slices.Concat(names, inPods) {
+	for _, name := range names {
+		inPods[name] = true
+	}
+	for name := range inPods {
 		k.AddName(name)
 		if len(k.values.Find(name)) > 0 {
 			k.values.Keep(name)
 		}
 	}
 	return nil
+}
+
+// namesInPods returns the images and names in the first and the current spec of each pod.
+func namesInPods(ctx context.Context, db sqlx.QueryerContext) (map[string]bool, error) {
+	// The rows are found through indexes, because the other versions are most of the history.
+	rows, err := db.QueryContext(ctx, `WITH current AS (SELECT id FROM live WHERE key GLOB '/registry/pods/*')
+		SELECT CAST(value AS BLOB) FROM kv WHERE id IN (SELECT id FROM current UNION
+			SELECT id FROM kv WHERE key GLOB '/registry/pods/*' AND +mod_revision IN (
+				SELECT create_revision FROM kv WHERE id IN current
+				UNION SELECT create_revision FROM kv WHERE version = 0 AND create_revision > 0))`)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	names := map[string]bool{}
+	var d *jsontext.Decoder
+	var walk func(field string) error
+	walk = func(field string) error {
+		switch kind := d.PeekKind(); {
+		case d.StackDepth() == 1 && field != "spec":
+		case kind == '{' || kind == '[':
+			return jsonwalk.EachMember(d, walk)
+		case kind == '"' && slices.Contains([]string{"image", "name", "key", "secretName"}, field):
+			name, err := d.ReadToken()
+			if err == nil {
+				names[name.String()] = true
+			}
+			return err
+		}
+		return d.SkipValue()
+	}
+	for rows.Next() {
+		var pod sql.RawBytes
+		if err := rows.Scan(&pod); err != nil {
+			return nil, err
+		}
+		d = jsonwalk.NewDecoder(pod)
+		_ = walk("") // an etcd client can store any bytes
+	}
+	return names, rows.Err()
 }
 
 // Text hides the known values in a text, in any spelling.

@@ -36,7 +36,8 @@ func printDiff(ctx context.Context, db sqlx.QueryerContext, a, b int64, resource
 			coalesce((SELECT id FROM kv WHERE kv.key = k.key AND mod_revision <= ?2 ORDER BY mod_revision DESC), 0)
 				AS nowid
 		FROM (SELECT DISTINCT key FROM kv WHERE mod_revision > min(?1, ?2) AND mod_revision <= max(?1, ?2)) AS k
-		JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource WHERE prefix = substr(k.key, 1, length(prefix)))
+		JOIN resource AS r ON r.prefix = (SELECT max(prefix) FROM resource
+			WHERE prefix <= k.key AND prefix = substr(k.key, 1, length(prefix)))
 		WHERE CASE WHEN ?4 != '' THEN k.key = ?4 WHEN ?3 != '' THEN r.resource = ?3
 			ELSE r.resource NOT IN ('events', 'leases') END
 		ORDER BY k.key`, a, b, resource, key)
