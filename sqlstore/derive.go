@@ -33,7 +33,8 @@ const newestOfEachKey = `
 		coalesce(q.id, kv.request_id) AS request, kv.lease
 	FROM main.kv AS kv LEFT JOIN main.request AS q ON q.revision = kv.create_revision
 	LEFT JOIN main.resource AS r
-		ON r.prefix = (SELECT max(prefix) FROM main.resource WHERE prefix = substr(kv.key, 1, length(prefix)))
+		ON r.prefix = (SELECT max(prefix) FROM main.resource
+			WHERE prefix <= kv.key AND prefix = substr(kv.key, 1, length(prefix)))
 	WHERE kv.version > 0
 	AND NOT EXISTS (SELECT 1 FROM main.kv AS newer WHERE newer.key = kv.key AND newer.mod_revision > kv.mod_revision)`
 

@@ -130,7 +130,9 @@ func copyDerived(ctx context.Context, tx *sqlx.Tx, table string) error {
 	if err != nil {
 		return err
 	}
-	script := copyRows("original", table, `key IN (SELECT key FROM main.live)`)
+	// The + makes SQLite read and write in the order of the primary key. The other index is sorted afterwards.
+	script := `DROP INDEX main.` + table + `_key;` + copyRows("original", table, `+key IN (SELECT key FROM main.live)`) +
+		definitions(func(o schemaObject) bool { return o.Name == table+"_key" })
 	if whole {
 		script = fmt.Sprintf(`INSERT INTO main.%[1]s SELECT * FROM original.%[1]s;
 			DELETE FROM main.%[1]s WHERE key IN (SELECT key FROM original.live EXCEPT SELECT key FROM main.live)`, table)
