@@ -49,12 +49,12 @@ func snapshotSave() *cobra.Command {
 	c := &cobra.Command{
 		Use: "save FILE", Short: "Save a snapshot of a running or stopped cluster", Args: oneFile,
 		RunE: func(c *cobra.Command, args []string) error {
-			unsaved, notices, err := nodes.SaveSnapshot(c.Context(), dir, args[0], pauseInChild)
+			saved, unsaved, notices, err := nodes.SaveSnapshot(c.Context(), dir, args[0], pauseInChild)
 			if err != nil {
 				return err
 			}
 			printNotices(c, notices)
-			if err := datadir.PrintSnapshot(c.Context(), args[0], c.OutOrStdout()); err != nil || len(unsaved) == 0 {
+			if err := datadir.PrintSummary(saved, c.OutOrStdout()); err != nil || len(unsaved) == 0 {
 				return err
 			}
 			return fmt.Errorf("%s was saved without the files of these volumes:\n  %s",

@@ -68,7 +68,8 @@ func TestASnapshotFileBeginsACluster(t *testing.T) {
 	}
 	saved := filepath.Join(t.TempDir(), "saved.db")
 	must(t, old.Backup(t.Context(), saved))
-	must(t, sqlstore.SealSnapshot(saved))
+	_, sealErr := sqlstore.SealSnapshot(t.Context(), saved)
+	must(t, sealErr)
 	for bump, want := range map[int64]string{0: "3 0 2", 1000: "1003 1003 1"} {
 		path := filepath.Join(t.TempDir(), "cluster.db")
 		s, err := sqlstore.OpenRestored(t.Context(), saved, path, sqlstore.Options{})

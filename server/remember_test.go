@@ -92,7 +92,8 @@ func TestCopiesOfAClusterKeepEncrypting(t *testing.T) {
 	writeFile(t, "keys", string(keyFile("aescbc")))
 	must(t, startWith(t, "data", simulatedPods+"--nodes=1 --encryption-provider-config=keys").Stop()) // no Secret yet
 	must(t, datadir.Fork(t.Context(), "data", "fork", 0))
-	must(t, datadir.SaveSnapshot(t.Context(), "data", "snapshot", addNothing))
+	_, saveErr := datadir.SaveSnapshot(t.Context(), "data", "snapshot", addNothing)
+	must(t, saveErr)
 	must(t, datadir.RestoreSnapshot(t.Context(), "snapshot", datadir.RestoreOptions{DataDir: "restored"}))
 	must(t, os.CopyFS("copy", os.DirFS("data")))
 	for _, dir := range []string{"data", "fork", "restored", "copy"} {

@@ -84,7 +84,8 @@ func TestRuntimeOfForksAndSnapshots(t *testing.T) {
 	wantPods(t, "fork", first, "docker", "containers")
 	wantPods(t, "fork", noEngine, "auto", "waiting for Docker")
 
-	must(t, datadir.SaveSnapshot(t.Context(), "original", "snapshot", addNothing))
+	_, saveErr := datadir.SaveSnapshot(t.Context(), "original", "snapshot", addNothing)
+	must(t, saveErr)
 	must(t, datadir.RestoreSnapshot(t.Context(), "snapshot", datadir.RestoreOptions{DataDir: "restored"}))
 	wantPods(t, "restored", noEngine, "auto", "waiting for Docker")
 	wantPods(t, "restored", second, "auto", "containers") // it has nothing on the first engine

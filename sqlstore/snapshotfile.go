@@ -28,20 +28,20 @@ type SnapshotFile struct {
 }
 
 // SealSnapshot writes the digest behind a database that nobody has open, and returns when the file is durable.
-func SealSnapshot(path string) error {
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
+func SealSnapshot(ctx context.Context, path string) (SnapshotFile, error) {
+	s, err := ReadSnapshot(ctx, path)
 	if err != nil {
-		return &Error{CodeOpen, "seal snapshot", err}
+		return s, err
 	}
-	hash := sha256.New()
-	_, err = io.Copy(hash, f)
-	if err == nil {
-		_, err = f.Write(hash.Sum(nil))
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return s, &Error{CodeOpen, "seal snapshot", err}
 	}
-	if err == nil {
+	if _, err = f.WriteAt(s.Digest[:], s.Size); err == nil {
 		err = f.Sync()
 	}
-	return wrap("seal snapshot", errors.Join(err, f.Close()))
+	s.Sealed = true
+	return s, wrap("seal snapshot", errors.Join(err, f.Close()))
 }
 
 // ReadSnapshot reads a snapshot file and holds it to its digest.

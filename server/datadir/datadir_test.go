@@ -3,6 +3,7 @@ package datadir
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"io"
@@ -124,7 +125,7 @@ func TestReadCommandsLeaveEachSchemaVersionUnchanged(t *testing.T) {
 			if query(t, forked, liveValues) != query(t, dir, liveValues) {
 				t.Error("the fork has different objects")
 			}
-			must(t, SaveSnapshot(ctx, dir, "/"+databasePath(saved), addNothing))
+			must(t, save(ctx, dir, "/"+databasePath(saved), addNothing))
 			if got := query(t, saved, `PRAGMA user_version`); got != fmt.Sprint(version) {
 				t.Errorf("the snapshot has schema version %s", got)
 			}
@@ -182,7 +183,7 @@ func TestExistingFilesAreKept(t *testing.T) {
 		verify := unchanged(t, into)
 		wantError(t, Fork(ctx, from, into, 0), name+" already exists")
 		wantError(t, Copy(ctx, from, into), name+" already exists")
-		wantError(t, SaveSnapshot(ctx, from, databasePath(into), addNothing), name+" already exists")
+		wantError(t, save(ctx, from, databasePath(into), addNothing), name+" already exists")
 		wantError(t, RestoreSnapshot(ctx, snapshot, RestoreOptions{DataDir: into}), "not empty")
 		verify()
 	}
@@ -212,7 +213,7 @@ func TestSnapshotUsesTheNewestMember(t *testing.T) {
 	saved := t.TempDir()
 	running(t, filepath.Join(dir, "1"), time.Now())
 	running(t, filepath.Join(dir, "2"), time.Now(), time.Now())
-	must(t, SaveSnapshot(t.Context(), dir, databasePath(saved), addNothing))
+	must(t, save(t.Context(), dir, databasePath(saved), addNothing))
 	if got := query(t, saved, `SELECT count(*) FROM live`); got != "2" {
 		t.Errorf("the snapshot has %s keys, want 2", got)
 	}
@@ -259,3 +260,8 @@ func TestRestoreIncludesTheWAL(t *testing.T) {
 
 // addNothing completes a snapshot that has no volumes on Docker.
 func addNothing(*sqlx.DB) error { return nil }
+
+func save(ctx context.Context, dir, path string, complete func(*sqlx.DB) error) error {
+	_, err := SaveSnapshot(ctx, dir, path, complete)
+	return err
+}

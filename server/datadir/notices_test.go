@@ -38,7 +38,7 @@ func TestSnapshotNoticesReadEarlierSchemas(t *testing.T) {
 	for _, name := range []string{"version1", "version2", "snapshot3"} {
 		dir := t.TempDir()
 		unpack(t, name, dir)
-		must(t, SaveSnapshot(t.Context(), dir, databasePath(t.TempDir()), func(db *sqlx.DB) error {
+		must(t, save(t.Context(), dir, databasePath(t.TempDir()), func(db *sqlx.DB) error {
 			_, err := SnapshotNotices(t.Context(), db)
 			return err
 		}))

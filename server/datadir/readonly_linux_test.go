@@ -42,7 +42,7 @@ func TestReadOnlyDirectory(t *testing.T) {
 			wantError(t, os.WriteFile(filepath.Join(dir, "probe"), nil, 0o600), "permission denied")
 
 			must(t, Check(t.Context(), dir, io.Discard))
-			must(t, SaveSnapshot(t.Context(), dir, databasePath(out), addNothing))
+			must(t, save(t.Context(), dir, databasePath(out), addNothing))
 			must(t, Fork(t.Context(), dir, filepath.Join(out, "fork"), 0))
 			for _, d := range []string{dir, out, filepath.Join(out, "fork")} {
 				if got := query(t, d, `SELECT count(*) FROM live`); got != "2" {

@@ -28,11 +28,13 @@ import (
 
 // SaveSnapshot writes a copy of the database of dir, as it is now, to path. A server may be at work. The copy gets its name when it is whole and checked.
 // complete can add to the copy before it is sealed.
-func SaveSnapshot(ctx context.Context, dir, path string, complete func(*sqlx.DB) error) error {
+func SaveSnapshot(
+	ctx context.Context, dir, path string, complete func(*sqlx.DB) error,
+) (saved sqlstore.SnapshotFile, err error) {
 	if err := dbfile.Vacant(path); err != nil {
-		return fmt.Errorf("save snapshot: %w; choose another name", err)
+		return saved, fmt.Errorf("save snapshot: %w; choose another name", err)
 	}
-	return writeAtomically(path, func(copied string) error {
+	err = writeAtomically(path, func(copied string) (err error) {
 		if err := copyDatabase(ctx, newestDatabase(ctx, dir), copied); err != nil {
 			return err
 		}
@@ -42,8 +44,10 @@ func SaveSnapshot(ctx context.Context, dir, path string, complete func(*sqlx.DB)
 		if err := withDatabase(copied, complete); err != nil {
 			return fmt.Errorf("save snapshot: %w", err)
 		}
-		return sqlstore.SealSnapshot(copied)
+		saved, err = sqlstore.SealSnapshot(ctx, copied)
+		return err
 	})
+	return saved, err
 }
 
 // checkSnapshot runs the invariants: a copy of what is broken would be found out when it is needed.
@@ -76,6 +80,11 @@ func PrintSnapshot(ctx context.Context, path string, out io.Writer) error {
 	if dbfile.HasWAL(path) {
 		fmt.Fprintf(os.Stderr, "kuberow: these figures omit the writes in %s-wal\n", path)
 	}
+	return PrintSummary(s, out)
+}
+
+// PrintSummary is PrintSnapshot for a file that has been read.
+func PrintSummary(s sqlstore.SnapshotFile, out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(w, "SHA256\tREVISION\tWRITTEN\tTOTAL KEYS\tTOTAL SIZE")
 	fmt.Fprintf(w, "%x\t%d\t%s\t%d\t%d\n", s.Digest, s.Revision, s.Newest.UTC().Format(time.RFC3339), s.Keys, s.Size)

@@ -19,12 +19,15 @@ import (
 	"kuberow/docker/dockerhost"
 	"kuberow/server/datadir"
 	"kuberow/server/settings"
+	"kuberow/sqlstore"
 )
 
 // SaveSnapshot is datadir.SaveSnapshot with the volumes that the cluster has on Docker. It saves what it can, and
 // returns a line about each volume that the snapshot lacks, and its datadir.SnapshotNotices.
-func SaveSnapshot(ctx context.Context, dir, path string, pause docker.Pauser) (unsaved, notices []string, err error) {
-	err = datadir.SaveSnapshot(ctx, dir, path, func(db *sqlx.DB) (err error) {
+func SaveSnapshot(
+	ctx context.Context, dir, path string, pause docker.Pauser,
+) (saved sqlstore.SnapshotFile, unsaved, notices []string, err error) {
+	saved, err = datadir.SaveSnapshot(ctx, dir, path, func(db *sqlx.DB) (err error) {
 		if notices, err = datadir.SnapshotNotices(ctx, db); err != nil {
 			return err
 		}
@@ -38,7 +41,7 @@ func SaveSnapshot(ctx context.Context, dir, path string, pause docker.Pauser) (u
 		unsaved = s.describeUnsaved()
 		return ctx.Err()
 	})
-	return unsaved, notices, err
+	return saved, unsaved, notices, err
 }
 
 type volumeSaver struct {

@@ -53,7 +53,7 @@ func (d *Data) Snapshot(ctx context.Context) ([]byte, error) {
 	_, err = db.ExecContext(ctx, `PRAGMA journal_mode = DELETE; DELETE FROM volume_file; DELETE FROM container_log;
 		UPDATE store SET cluster_id = forked_from; VACUUM`)
 	if err = errors.Join(err, db.Close()); err == nil {
-		err = sqlstore.SealSnapshot(path)
+		_, err = sqlstore.SealSnapshot(ctx, path)
 	}
 	if err != nil {
 		return nil, err
