@@ -58,6 +58,9 @@ func holdsPrivateKey(text string) bool { return sensitiveText(text) == PrivateKe
 
 // isEncodedKey reports whether all of a text is base64 that contains a key.
 func isEncodedKey(text string) bool {
+	if base64End(text, 0) < minBase64 { // the search would go through all of the text
+		return false
+	}
 	start, end := nextBase64(text)
 	return start == 0 && end == len(text) && holdsPrivateKey(text)
 }
