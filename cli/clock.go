@@ -29,7 +29,8 @@ event as <invalid>, unless you use kuberow kubectl. kubectl get uses the server'
 				return nil
 			}
 			if by, err = time.ParseDuration(args[0]); err != nil || by < time.Second || len(args) > 1 {
-				return Usage("clock accepts one duration of at least a second, such as +1h or +90s, got %q", args)
+				return Usage("clock accepts one duration of at least a second, such as +90s or +24h (there is no unit for days), got %q",
+					args)
 			}
 			return nil
 		},
