@@ -18,6 +18,7 @@ import (
 
 // StartPast serves the fork in config.DataDir as what it was at that moment.
 func StartPast(ctx context.Context, config Config, m datadir.Moment) (*Cluster, error) {
+	config.UnsafeNoFsync = true // the directory is temporary
 	return start(ctx, config, &m)
 }
 

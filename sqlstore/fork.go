@@ -17,6 +17,7 @@ import (
 // the fork as if it were compacted. So its size is that of the cluster and not of its history. The original is only read.
 
 // Fork makes path, which must not exist, a cluster like the one in the file from at a revision; 0 is now.
+// The file is not synced, because most forks are temporary.
 func Fork(ctx context.Context, from, path string, revision int64, fields FieldsOf) error {
 	doing := "fork " + from
 	uri, release, err := dbfile.Source(from, dbfile.Read)
@@ -30,12 +31,9 @@ func Fork(ctx context.Context, from, path string, revision int64, fields FieldsO
 	if err := reserve(path); err != nil {
 		return wrap(doing, err)
 	}
-	s, err := Open(ctx, Options{Path: path, original: &original{uri, revision, fields}})
+	s, err := Open(ctx, Options{Path: path, NoSync: true, original: &original{uri, revision, fields}})
 	if err == nil {
 		err = s.Close()
-	}
-	if err == nil {
-		err = dbfile.Sync(path)
 	}
 	if err != nil {
 		for _, name := range []string{path, path + "-wal", path + "-shm"} {
@@ -46,7 +44,7 @@ func Fork(ctx context.Context, from, path string, revision int64, fields FieldsO
 }
 
 // original is the cluster that a new file begins as a copy of; nil for none. The copy is a part of the transaction that makes the
-// tables, so it costs no fsync of its own, and a crash leaves an empty file or the whole fork.
+// tables, so a killed process leaves an empty file or the whole fork.
 type original struct {
 	uri      string
 	revision int64 // 0 is now

@@ -45,7 +45,8 @@ func OpenAt(ctx context.Context, dir string, m Moment) (*sqlx.DB, error) {
 	return db.DB, err
 }
 
-// ForkWithHistory is Fork for a cluster that stands still at the revision. It has the history until then.
+// ForkWithHistory is Fork for a cluster that stands still at the moment. It has the history until then. into must be
+// temporary, because nothing is synced, and a failure can leave a partial file.
 func ForkWithHistory(ctx context.Context, dir, into string, m Moment) error {
 	source, err := openCurrent(ctx, databasePath(dir), queryOnly)
 	if err != nil {
@@ -53,7 +54,7 @@ func ForkWithHistory(ctx context.Context, dir, into string, m Moment) error {
 	}
 	defer func() { _ = source.Close() }()
 	script := fmt.Sprintf(rejectProposals, m.Revision)
-	return createDatabase(into, func(path string) error { return copyPast(ctx, source.path, path, m, script, nil) })
+	return copyPast(ctx, source.path, databasePath(into), m, script, nil)
 }
 
 // rejectProposals fails an SQL write, which no server would apply.
@@ -82,7 +83,8 @@ func copyPast(
 		return err
 	}
 	defer release()
-	db, err := sqlx.Open("sqlite", dbfile.URI(path, "mode=rw&_pragma=synchronous(off)"))
+	// A WAL would write each page twice.
+	db, err := sqlx.Open("sqlite", dbfile.URI(path, "mode=rw&_pragma=synchronous(off)&_pragma=journal_mode(memory)"))
 	if err != nil {
 		return err
 	}
@@ -113,7 +115,8 @@ const copyHistory = `
 	ATTACH ? AS source;
 	BEGIN;
 	INSERT OR IGNORE INTO main.kv (%[1]s)
-		SELECT %[1]s FROM source.kv WHERE mod_revision <= (SELECT current_revision FROM main.store);
+		SELECT %[1]s FROM source.kv WHERE id IN (SELECT id FROM source.kv
+			WHERE mod_revision <= (SELECT current_revision FROM main.store) EXCEPT SELECT id FROM main.live);
 	INSERT OR IGNORE INTO main.request (%[2]s)
 		SELECT %[2]s FROM source.request WHERE revision <= (SELECT current_revision FROM main.store);
 	INSERT INTO main.raft_log (%[3]s) SELECT %[3]s FROM source.raft_log WHERE idx <= (SELECT max(id) FROM main.request);

@@ -93,8 +93,8 @@ func Backup(db *sql.Conn, uri string) error {
 	})
 }
 
-// Sync makes a closed database durable.
-func Sync(path string) error {
+// syncFile makes a closed database durable.
+func syncFile(path string) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -105,7 +105,7 @@ func Sync(path string) error {
 // Publish durably moves a closed database to a vacant path on the same file system.
 // Unlike os.Rename, it never replaces a file.
 func Publish(from, to string) error {
-	err := errors.Join(Sync(from), Vacant(to))
+	err := errors.Join(syncFile(from), Vacant(to))
 	if err != nil {
 		return err
 	}
