@@ -3,23 +3,17 @@ package importer
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
-	"fmt"
 	"math"
-	"path"
 	"slices"
 	"strings"
 	"sync"
 
-	"github.com/jmoiron/sqlx"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
-	"kuberow/walkthrough/inspect/importer/dump"
+	"kuberow/internal/base/textmask"
 	"kuberow/walkthrough/inspect/redact"
 )
 
-// secretValues has the source's Secret values and other credentials, and the names that must stay visible. It is never
+// secretValues has the source's Secret values and other passwords, and the names that must stay visible. It is never
 // stored.
 type secretValues struct {
 	mu    sync.RWMutex
@@ -49,13 +43,14 @@ func (s *secretValues) learn(o *object) {
 	}
 }
 
-// learnCredentials takes values that were recognized outside Secrets, so that none is hidden in one place and shown in
-// another. Recognition can be wrong, so a word that other settings have by chance is left out.
-func (s *secretValues) learnCredentials(values []string) {
-	for _, value := range values {
-		if !redact.IsPlainWord(value) && standInNumber(value) == 0 {
+// learnPasswords takes the passwords that were found outside Secrets, so that none is hidden in one place and shown in
+// another. A word that other settings have by chance is left out.
+func (s *secretValues) learnPasswords(passwords []string) {
+	for _, password := range passwords {
+		if !redact.IsPlainWord(password) && standInNumber(password) == 0 {
 			s.mu.Lock()
-			s.known.AddSecret("", value)
+			s.known.AddSecret("", password)
+			s.known.AddSecret("", textmask.Unescaped(password))
 			s.mu.Unlock()
 		}
 	}
@@ -117,47 +112,4 @@ func (c *Copy) hideCopiesInLog(name string, log []byte) (hidden []byte) {
 		hidden = append(hidden, stamp+c.secrets.known.CopiesInText(line[len(stamp):])...)
 	}
 	return hidden
-}
-
-// relearnSecrets reads the credentials before a recording continues, because its watchers list in no particular order.
-func (c *Copy) relearnSecrets(ctx context.Context, db *sqlx.DB) error {
-	if c.options.Secrets {
-		return nil
-	}
-	if err := c.secrets.recallNames(ctx, db); err != nil {
-		return fmt.Errorf("read the names of objects: %w", err)
-	}
-	for _, f := range c.feeds {
-		unwatched := *f // the watcher must still list them
-		err := c.options.Source.list(ctx, &unwatched, func(raw dump.Object) error {
-			if o, err := parse(raw); err == nil && f.groupKind() == secretKind {
-				c.secrets.learn(o)
-			} else if err == nil {
-				_, credentials := new(standIns).hide(o, nil)
-				c.secrets.learnCredentials(credentials)
-			}
-			return nil
-		})
-		if err != nil && !apierrors.IsForbidden(err) && f.groupKind() == secretKind { // a watcher reports the others
-			return fmt.Errorf("list %s in %s: %w", f, c.origin(), err)
-		}
-	}
-	return nil
-}
-
-func (s *secretValues) recallNames(ctx context.Context, db *sqlx.DB) error {
-	rows, err := db.QueryContext(ctx, `SELECT live.key, CAST(kv.value AS BLOB) FROM live JOIN kv USING (id)`)
-	if err != nil {
-		return err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var key string
-		var value []byte
-		if err := rows.Scan(&key, &value); err != nil {
-			return err
-		}
-		s.learn(&object{name: path.Base(key), json: value})
-	}
-	return rows.Err()
 }

@@ -100,3 +100,30 @@ func TestCopiesOfARotatedPassword(t *testing.T) {
 	put("c", `copy: Quince7, url: "db://u:admin@h", user: admin`)
 	c.await(values, first+",hidden-1 db://u:hidden-2@h admin")
 }
+
+// The source no longer shows why these values were hidden.
+func TestAResumedRecordingKeepsHidingWhatItHid(t *testing.T) {
+	const versions = `SELECT value ->> '$.data' FROM kv WHERE key GLOB '/registry/configmaps/default/[az]' ORDER BY id`
+	source := serve(t, t.TempDir())
+	put := func(kind, name, fields string) {
+		source.do("PATCH", "/api/v1/namespaces/default/"+strings.ToLower(kind)+"s/"+name,
+			fmt.Sprintf(`{apiVersion: v1, kind: %s, metadata: {name: %s}, %s}`, kind, name, fields))
+	}
+	put("Secret", "s", `stringData: {a: Quince7}`)
+	put("ConfigMap", "u", `data: {url: "db://u:Med%40lar7@h", TOKEN_ISSUER: "https://example.com"}`)
+	put("ConfigMap", "a", `data: {a: login Quince7, b: Med@lar7, c: "https://example.com", password: Damson7}`)
+	imported, _ := runImport(t, Options{Source: source.source()})
+	c := serve(t, imported.options.DataDir)
+	first := c.query(versions)
+	if strings.Contains(first, "7") || !strings.Contains(first, "https://example.com") {
+		t.Fatalf("want only the passwords hidden: %s", first)
+	}
+	put("Secret", "s", `stringData: {a: Sloe1234}`)
+	put("ConfigMap", "u", `data: {}`)
+	resumed, err := Reopen(t.Context(), Options{Source: source.source(), DataDir: c.DataDir(), Log: io.Discard})
+	must(t, err)
+	defer record(t, resumed, c)()
+	c.await(`SELECT ended IS NULL FROM import_gaps WHERE resource = '*'`, "0")
+	put("ConfigMap", "z", `data: {a: login Quince7}`)
+	c.await(versions, first+","+first[:strings.Index(first, ",")]+"}")
+}

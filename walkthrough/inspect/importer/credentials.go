@@ -32,13 +32,18 @@ type standIns struct {
 	claimed map[string]bool
 }
 
-// hide returns an object with stand-ins for its credentials, and for the known values, if any. values has what it hid.
-func (s *standIns) hide(o *object, known *redact.Known) (hidden []byte, values []string) {
-	hidden = known.CredentialsInJSON(o.json, func(_, value string) string {
-		values = append(values, value)
-		return s.of(value, o.uid, len(values)-1)
+// hide returns an object with stand-ins for its credentials, and for the known values, if any. passwords has those that
+// a URL or a name calls so. A name such as TOKEN_ISSUER says too little to look for its value elsewhere.
+func (s *standIns) hide(o *object, known *redact.Known) (hidden []byte, passwords []string) {
+	position := -1
+	hidden = known.CredentialsInJSON(o.json, func(name, value string) string {
+		position++
+		if strings.HasSuffix(strings.ToLower(name), "password") {
+			passwords = append(passwords, value)
+		}
+		return s.of(value, o.uid, position)
 	})
-	return hidden, values
+	return hidden, passwords
 }
 
 func (s *standIns) of(value string, uid types.UID, position int) string {

@@ -32,9 +32,9 @@ func (c *Copy) removeSecretValues(o *object) error {
 	if !c.Stopped.IsZero() { // the stored stand-ins are paired by position, which needs a single pass
 		known = &c.secrets.known
 	}
-	hidden, credentials := c.standIns.hide(o, known)
+	hidden, passwords := c.standIns.hide(o, known)
 	c.secrets.mu.RUnlock()
-	c.secrets.learnCredentials(credentials)
+	c.secrets.learnPasswords(passwords)
 	c.replaceJSON(o, hidden)
 	return nil
 }

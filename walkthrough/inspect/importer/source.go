@@ -179,6 +179,11 @@ func (s *Source) listPage(ctx context.Context, f *feed, next string, visit func(
 	return dump.ReadPage(body, func(o dump.Object) error { return visit(f.typed(o)) })
 }
 
+// isRefusal reports whether the source can be reached, but does not list a resource.
+func isRefusal(err error) bool {
+	return errors.As(err, new(*apierrors.StatusError)) && !apierrors.IsUnauthorized(err) || errors.Is(err, dump.ErrNotAList)
+}
+
 func expired(err error) bool { return apierrors.IsResourceExpired(err) || apierrors.IsGone(err) }
 
 func (c *Copy) readSource(ctx context.Context, into *spool) (err error) {
@@ -208,8 +213,7 @@ func (c *Copy) readSource(ctx context.Context, into *spool) (err error) {
 		case apierrors.IsForbidden(err):
 			f.denied = true
 			c.noteForbidden(f)
-		case errors.As(err, new(*apierrors.StatusError)) && !apierrors.IsUnauthorized(err),
-			errors.Is(err, dump.ErrNotAList):
+		case isRefusal(err):
 			c.report.add(unreadable, fmt.Sprintf("%s: %v", f.id(), err))
 			c.ledger.set(f.scope(), finding{importgaps.Unreadable, err.Error()})
 		default:
