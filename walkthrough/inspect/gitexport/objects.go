@@ -55,5 +55,9 @@ func tidy(dir string) error {
 	for _, file := range left {
 		err = errors.Join(err, os.Remove(filepath.Join(packs, file)))
 	}
+	unfinished, _ := fs.Glob(os.DirFS(dir), markerFile+".*.tmp") // of checkout.replace
+	for _, file := range unfinished {
+		err = errors.Join(err, os.Remove(filepath.Join(dir, file)))
+	}
 	return err
 }
