@@ -28,9 +28,10 @@ func at() *cobra.Command {
 		Short: "Run a command against an earlier state of the cluster",
 		Long: `Run a command against a read-only copy of the cluster at an earlier point. Objects and their ages
 appear as they did then. This works with kubectl and any other client that uses KUBECONFIG.
+An installed kubectl's describe computes ages from today's time; kuberow kubectl does not.
 
 REVISION_OR_TIME is ` + moments + `.`,
-		Example: "  kuberow at 37 -- kubectl get pods\n  kuberow at -5m -- kubectl describe deployment web\n  kuberow at 14:05 -- sh",
+		Example: "  kuberow at 37 -- kubectl get pods\n  kuberow at -5m -- kuberow kubectl describe deployment web\n  kuberow at 14:05 -- sh",
 		RunE: func(c *cobra.Command, args []string) error {
 			if c.ArgsLenAtDash() != 1 || len(args) < 2 {
 				return Usage("at requires a revision or time, then -- and a command: kuberow at -5m -- kubectl get pods")
@@ -114,8 +115,8 @@ func momentIn(c *cobra.Command, db *sqlx.DB, text string) (datadir.Moment, error
 	return m, err
 }
 
-// ago is an argument such as -5m.
-var ago = regexp.MustCompile(`^-[0-9]`)
+// ago is an argument such as -5m. Without its unit, it would become a revision.
+var ago = regexp.MustCompile(`^-[0-9.]+[^0-9.]`)
 
 // takesMoments lets -5m be an argument, which pflag would take for three flags: it gets to see 5m, which is no other moment.
 func takesMoments(c *cobra.Command) *cobra.Command {

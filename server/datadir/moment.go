@@ -20,7 +20,7 @@ type Moment struct {
 	Revision int64
 	At       time.Time // when it was written, or Wanted if the writes until then are deleted heartbeats
 	Wanted   time.Time // the time that was asked for, which is At if it was a revision
-	Notice   string    // for the user, if Revision is not the one that was asked for
+	Notice   string    // for the user, if this is not the moment that was asked for
 }
 
 // MomentOf finds the moment that a person means: a revision (37), a time (15:04, 15:04:05, 2026-12-17T15:04:05Z), or how long ago
@@ -47,6 +47,8 @@ func MomentOf(ctx context.Context, db *sqlx.DB, text string) (m Moment, err erro
 		m.Wanted = at
 		if at.Before(now) { // otherwise the newest revision, even if its writer's clock was ahead
 			until = int64(at.Sub(time.Unix(0, 0))) // unlike UnixNano, Sub does not overflow
+		} else if at.Sub(now) > time.Second && !pinned.Valid {
+			m.Notice = fmt.Sprintf("%s has not happened yet; using the newest revision, at %s", text, now.Format(time.DateTime))
 		}
 	} else {
 		return m, err
@@ -100,7 +102,7 @@ func timeOf(text string, now time.Time) (time.Time, error) {
 	if text == "now" {
 		return now, nil
 	}
-	if d, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil {
+	if d, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil && text[0] != '+' {
 		return now.Add(-d), nil
 	}
 	if t, err := time.Parse(time.RFC3339, text); err == nil {
@@ -111,5 +113,5 @@ func timeOf(text string, now time.Time) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return now, fmt.Errorf("%q is not a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z), a duration ago (-5m) or now", text)
+	return now, fmt.Errorf("%q is not a revision (37), a time (15:04:05, 2026-12-17T15:04:05Z), a duration ago (-5m, -24h) or now", text)
 }

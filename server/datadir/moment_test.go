@@ -17,7 +17,7 @@ func TestMomentOf(t *testing.T) {
 	}{
 		{nil, map[string]int64{"now": 1, "0s": 1, "-1m": 0}},
 		{[]time.Time{now.Add(-2 * time.Hour), now, now.Add(time.Hour)}, map[string]int64{
-			"now": 4, "0s": 4, "-0s": 4, "-1ns": 3, "-1h": 2, "-3h": 0, "3": 3, "5": 0, "soon": 0,
+			"now": 4, "0s": 4, "-0s": 4, "-1ns": 3, "-1h": 2, "-3h": 0, "3": 3, "5": 0, "soon": 0, "+1h": 0,
 			"9999-01-01T00:00:00Z": 4, "1500-01-01T00:00:00Z": 0,
 		}},
 	} {
@@ -59,7 +59,9 @@ func TestAMomentAmongDeletedHeartbeats(t *testing.T) {
 	if err := past.Get(&pinned, `SELECT now FROM clock_pin`); err != nil || pinned != wanted.Unix() {
 		t.Errorf("the copy's clock is at %d, %v; want %d", pinned, err, wanted.Unix())
 	}
-	for text, want := range map[string]string{"2": "", "4": "using revision 2", "5": ""} {
+	for text, want := range map[string]string{
+		"2": "", "4": "using revision 2", "5": "", "now": "", "9999-01-01T00:00:00Z": "not happened",
+	} {
 		m, err := MomentOf(t.Context(), store.Reader(), text)
 		if err != nil || !strings.Contains(m.Notice, want) || (m.Notice == "") != (want == "") {
 			t.Errorf("revision %s: got the notice %q, %v; want %q", text, m.Notice, err, want)
