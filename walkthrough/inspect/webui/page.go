@@ -48,6 +48,8 @@ type Page struct {
 
 	// lastTables is by kind, and nil unless states are being saved. Each shares most rows with the one before it.
 	lastTables map[string]renderedTable
+	// allSummaries is nil at the same times. A table needs the summary of every row, not only those of its page.
+	allSummaries map[int64]summary
 
 	kubeconfig string                       // for logs; "" for a class
 	summaries  *cache.Cache[int64, summary] // by kv.id

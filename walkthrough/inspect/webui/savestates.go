@@ -47,6 +47,7 @@ func (p *Page) saveStates(ctx context.Context, a *answers, found findings) (err 
 	}
 	p.store = s.history
 	p.lastTables = map[string]renderedTable{}
+	p.allSummaries = map[int64]summary{}
 	for _, t := range s.tables { // only these states have findings
 		if err := s.save(ctx, t, a.Feed.Last); err != nil {
 			return err

@@ -30,11 +30,18 @@ func idsOf(rows []sqlstore.KV) []int64 {
 	return ids
 }
 
+// summarize may return other rows too.
 func (p *Page) summarize(ctx context.Context, ids []int64) (map[int64]summary, error) {
-	found := make(map[int64]summary, len(ids))
+	found := p.allSummaries
+	if found == nil {
+		found = make(map[int64]summary, len(ids))
+	}
 	var missing []int64
 	for _, id := range ids {
-		var cached bool
+		_, cached := found[id]
+		if cached {
+			continue
+		}
 		if found[id], cached = p.summaries.Get(id); !cached {
 			missing = append(missing, id)
 		}

@@ -138,29 +138,36 @@ func (s *state) selectNamespace(t tables.Table, all []sqlstore.KV, want selectio
 		return slices.Clone(all), false
 	}
 	s.Namespaces = []string{}
+	rows = make([]sqlstore.KV, 0, len(all))
 	for _, kv := range all {
 		namespace := namespaceOf(kv.Key, t)
-		s.Namespaces = append(s.Namespaces, namespace)
+		if n := len(s.Namespaces); n == 0 || s.Namespaces[n-1] != namespace {
+			s.Namespaces = append(s.Namespaces, namespace)
+		}
 		if want.includes(namespace) {
 			rows = append(rows, kv)
 			column = column || namespace != "default" && namespace != want.namespace
 		}
 	}
-	s.Namespaces = slices.Compact(s.Namespaces)
 	return rows, column
 }
 
+// failingFirst reorders the items in place, because a saved page does so for every write. The order is otherwise kept.
 func failingFirst[T any](items []T, fails func(T) bool) []T {
 	failing := []T{}
-	healthy := []T{}
-	for _, item := range items {
+	for i, item := range slices.Backward(items) {
 		if fails(item) {
 			failing = append(failing, item)
-		} else {
-			healthy = append(healthy, item)
+		} else if len(failing) > 0 {
+			items[i+len(failing)] = item
 		}
 	}
-	return append(failing, healthy...)
+	slices.Reverse(failing)
+	copy(items, failing)
+	if len(items) == 0 {
+		return failing // which is encoded as a list, unlike nil
+	}
+	return items
 }
 
 // filter keeps the rows that have every word in their namespace, their failure or a column of kubectl get -o wide.
